@@ -1,6 +1,9 @@
 //! The invariants, on the real rules of a server, three tills and two gates. Requests are lost, doubled and late,
 //! machines are cut off and restart from what they have stored, and the manager keeps moving seats and the session.
 
+mod machine;
+mod online;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::TimeDelta;
@@ -33,6 +36,8 @@ use tickets::wire::{BookingRequest, ReceiptNeeds, TicketRequest, TicketSyncRespo
 use tickets::writer::WriterState;
 use uuid::Uuid;
 
+use self::machine::Machine;
+
 const SEATS: u32 = 60;
 const SESSION: u32 = 1;
 const TILLS: [u32; 3] = [1, 2, 3];
@@ -41,34 +46,6 @@ const STEPS: u32 = 1_500;
 
 fn closed(amounts: BTreeMap<TicketId, Money>) -> TicketAmounts {
     TicketAmounts { amounts, ..TicketAmounts::default() }
-}
-
-/// A state with what it has stored.
-#[derive(Default)]
-struct Machine<S> {
-    state: S,
-    disk: BTreeMap<(&'static str, Vec<u8>), Vec<u8>>,
-}
-
-impl<S: WriterState> Machine<S> {
-    fn restart(&mut self, now: VenueTime) {
-        for (kind, table) in self.state.tables() {
-            for (key, row) in table.changes() {
-                match row {
-                    Some(row) => self.disk.insert((kind, key), row),
-                    None => self.disk.remove(&(kind, key)),
-                };
-            }
-        }
-        self.state = S::default();
-        for (kind, table) in self.state.tables() {
-            self.disk
-                .iter()
-                .filter(|((of, _), _)| *of == kind)
-                .for_each(|((_, key), row)| table.load(key, row).expect("readable"));
-        }
-        self.state.loaded(now);
-    }
 }
 
 /// A customer's ticket, and what has really been done with it.
@@ -255,14 +232,17 @@ impl World {
         self.counter(till).end(TillId(till), receipt, ReceiptEnding::Sale(closed(paid)), now);
         while let Some(paper) = self.counter(till).view().paper {
             self.counter(till).printed();
-            let label = |ticket: &Ticket| (ticket.row.clone(), ticket.seat.clone());
-            let rival =
-                self.tickets.values().find(|it| !it.is_refunded && label(&it.paper.ticket) == label(&paper.ticket));
-            assert!(rival.is_none() || paper.ticket.place().is_none(), "I-T1, I-T2, I-T3: {paper:?}");
             let before = self.tickets.values().filter(|it| it.paper.issue.till == paper.issue.till).count();
             assert_eq!(paper.issue.number, before as u64 + 1, "I-T6");
-            self.tickets.insert(paper.ticket.grant.id, Held { paper, entries: 0, exits: 0, is_refunded: false });
+            self.hand_out(paper);
         }
+    }
+
+    fn hand_out(&mut self, paper: PendingPrint) {
+        let label = |ticket: &Ticket| (ticket.row.clone(), ticket.seat.clone());
+        let rival = self.tickets.values().find(|it| !it.is_refunded && label(&it.paper.ticket) == label(&paper.ticket));
+        assert!(rival.is_none() || paper.ticket.place().is_none(), "I-T1, I-T2, I-T3: {paper:?}");
+        self.tickets.insert(paper.ticket.grant.id, Held { paper, entries: 0, exits: 0, is_refunded: false });
     }
 
     fn refund(&mut self, till: u32) {
@@ -409,6 +389,40 @@ impl World {
             "I-T5"
         );
     }
+
+    fn calm_down(&mut self) {
+        (self.fault_percent, self.cut_off) = (0, BTreeSet::new());
+        for (till, (receipt, _)) in std::mem::take(&mut self.open) {
+            let now = self.now;
+            self.counter(till).end(TillId(till), receipt, ReceiptEnding::Cancelled, now);
+        }
+        self.settle();
+        std::mem::take(&mut self.late)
+            .into_iter()
+            .for_each(|(till, request)| drop(self.ask::<serde::de::IgnoredAny>(till, request)));
+    }
+
+    fn compare_with_server(&self) {
+        let venue = &self.server.state;
+        let at_server: BTreeMap<_, _> =
+            venue.tickets().map(|it| (it.ticket.grant.id, (&it.issue, it.refunded_by.is_some()))).collect();
+        assert_eq!(
+            at_server,
+            self.tickets.iter().map(|(id, it)| (*id, (&it.paper.issue, it.is_refunded))).collect(),
+            "I-T4"
+        );
+        let map = venue.map(SESSION).expect("the session");
+        let live = self.tickets.values().filter(|it| !it.is_refunded);
+        assert_eq!(map.count(SeatState::Sold), live.filter_map(|it| it.paper.ticket.place()).count());
+        assert_eq!(map.count(SeatState::Held) + map.count(SeatState::Paying), 0);
+        let (session, plan) = venue.session(SESSION).expect("the session");
+        for sold in venue.tickets().filter(|sold| sold.refunded_by.is_none()) {
+            let Some((_, seat)) = sold.ticket.place() else { continue };
+            let printed = &self.tickets[&sold.ticket.grant.id].paper.ticket;
+            let expected = (format!("{}-{}", printed.row, printed.seat), Some(SeatState::Sold), session.starts);
+            assert_eq!((plan.name_of(seat), map.state(seat), sold.ticket.starts), expected, "I-T12");
+        }
+    }
 }
 
 #[test]
@@ -429,34 +443,8 @@ fn invariant_it1_to_it12_hold_through_lost_doubled_and_late_requests_cuts_and_re
                 _ => world.background(),
             }
         }
-        (world.fault_percent, world.cut_off) = (0, BTreeSet::new());
-        for (till, (receipt, _)) in std::mem::take(&mut world.open) {
-            let now = world.now;
-            world.counter(till).end(TillId(till), receipt, ReceiptEnding::Cancelled, now);
-        }
-        world.settle();
-        std::mem::take(&mut world.late)
-            .into_iter()
-            .for_each(|(till, request)| drop(world.ask::<serde::de::IgnoredAny>(till, request)));
-        let venue = &world.server.state;
-        let at_server: BTreeMap<_, _> =
-            venue.tickets().map(|it| (it.ticket.grant.id, (&it.issue, it.refunded_by.is_some()))).collect();
-        assert_eq!(
-            at_server,
-            world.tickets.iter().map(|(id, it)| (*id, (&it.paper.issue, it.is_refunded))).collect(),
-            "I-T4"
-        );
-        let map = venue.map(SESSION).expect("the session");
-        let live = world.tickets.values().filter(|it| !it.is_refunded);
-        assert_eq!(map.count(SeatState::Sold), live.filter_map(|it| it.paper.ticket.place()).count());
-        assert_eq!(map.count(SeatState::Held) + map.count(SeatState::Paying), 0);
-        let (session, plan) = venue.session(SESSION).expect("the session");
-        for sold in venue.tickets().filter(|sold| sold.refunded_by.is_none()) {
-            let Some((_, seat)) = sold.ticket.place() else { continue };
-            let printed = &world.tickets[&sold.ticket.grant.id].paper.ticket;
-            let expected = (format!("{}-{}", printed.row, printed.seat), Some(SeatState::Sold), session.starts);
-            assert_eq!((plan.name_of(seat), map.state(seat), sold.ticket.starts), expected, "I-T12");
-        }
+        world.calm_down();
+        world.compare_with_server();
         for held in world.tickets.values() {
             done = [done[0] + 1, done[1] + u32::from(held.is_refunded), done[2] + held.entries];
         }

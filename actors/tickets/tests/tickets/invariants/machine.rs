@@ -1,0 +1,41 @@
+//! A state with its disk and its trail.
+
+use std::collections::BTreeMap;
+
+use tickets::VenueTime;
+use tickets::writer::WriterState;
+
+pub(super) type Disk = BTreeMap<(&'static str, Vec<u8>), Vec<u8>>;
+
+#[derive(Default)]
+pub(super) struct Machine<S> {
+    pub(super) state: S,
+    pub(super) disk: Disk,
+    /// Each is the JSON of a change.
+    pub(super) trail: Vec<String>,
+}
+
+impl<S: WriterState> Machine<S> {
+    pub(super) fn commit(&mut self) {
+        for (kind, table) in self.state.tables() {
+            for (key, row) in table.changes() {
+                match row {
+                    Some(row) => self.disk.insert((kind, key), row),
+                    None => self.disk.remove(&(kind, key)),
+                };
+            }
+        }
+        self.trail.extend(self.state.actions().into_iter().filter_map(|action| Some(action.redo?.state.to_string())));
+    }
+
+    pub(super) fn restart(&mut self, now: VenueTime) {
+        self.commit();
+        self.state = S::default();
+        for (kind, table) in self.state.tables() {
+            for ((_, key), row) in self.disk.iter().filter(|((of, _), _)| *of == kind) {
+                table.load(key, row).expect("readable");
+            }
+        }
+        self.state.loaded(now);
+    }
+}

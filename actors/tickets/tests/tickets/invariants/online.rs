@@ -1,0 +1,324 @@
+//! The same world with an online shop. Its reports and the provider's notices are lost, doubled and late, buyers pay
+//! after their time, and both servers go back to backups.
+
+use devices::checkout::{HostedCheckout, OnlinePayment, ProviderRefund, ProviderRefundState};
+use messages::codec::to_body;
+use serde_json::json;
+use tickets::shop::SHOP;
+use tickets::shop::mirror::VenueMirror;
+use tickets::shop::purchase::{NewPurchase, Purchase, PurchaseStatus, RefundBasis, RefundWish, SeatWish};
+use tickets::shop::state::{PurchaseEvent, ShopLedger, ShopState};
+use tickets::shop::wire::{ShopRequests, VenueShopReport};
+
+use super::machine::Disk;
+use super::*;
+
+/// The provider has this of a buyer.
+struct Charge {
+    payment: OnlinePayment,
+    refunds: Vec<ProviderRefund>,
+}
+
+struct OnlineWorld {
+    world: World,
+    ledger: ShopLedger,
+    mirror: VenueMirror,
+    is_cut_off: bool,
+    /// These are under way on the line.
+    requests: Option<ShopRequests>,
+    late_report: Option<VenueShopReport>,
+    unpaid: Vec<OnlinePayment>,
+    charges: BTreeMap<Uuid, Charge>,
+    /// The webhooks of these purchases have yet to come.
+    notices: Vec<Uuid>,
+    office_backup: ShopLedger,
+    office_trail: Vec<Purchase>,
+    venue_backup: Disk,
+    venue_restores: u64,
+    /// This counts what has happened, so that the test cannot pass by doing nothing.
+    seen: BTreeMap<&'static str, u32>,
+}
+
+impl OnlineWorld {
+    fn new(seed: u64) -> OnlineWorld {
+        let ledger = ShopLedger { state: ShopState::with_new_key(), purchases: BTreeMap::new() };
+        let mut online = OnlineWorld {
+            world: World { fault_percent: 0, ..World::new(seed) },
+            office_backup: ledger.clone(),
+            ledger,
+            mirror: VenueMirror::default(),
+            is_cut_off: false,
+            requests: None,
+            late_report: None,
+            unpaid: Vec::new(),
+            charges: BTreeMap::new(),
+            notices: Vec::new(),
+            office_trail: Vec::new(),
+            venue_backup: Disk::new(),
+            venue_restores: 0,
+            seen: BTreeMap::new(),
+        };
+        online.settle();
+        online.back_up();
+        online.world.fault_percent = 10;
+        online
+    }
+
+    fn count(&mut self, what: &'static str) {
+        *self.seen.entry(what).or_default() += 1;
+    }
+
+    /// Buyers have their tickets as soon as the step is committed.
+    fn commit<T>(&mut self, step: impl FnOnce(&mut ShopLedger, &VenueMirror, VenueTime) -> T) -> T {
+        let before = self.ledger.purchases.clone();
+        let result = step(&mut self.ledger, &self.mirror, self.world.now);
+        let changed = self.ledger.purchases.values().filter(|purchase| purchase.needs_trail(before.get(&purchase.id)));
+        for purchase in Vec::from_iter(changed.cloned()) {
+            if before.get(&purchase.id).is_some_and(|before| before.status == PurchaseStatus::PaidLate) {
+                self.count(if purchase.status == PurchaseStatus::Issued { "late and honoured" } else { "too late" });
+            }
+            for bought in &purchase.tickets {
+                if let Some(issue) = bought.issue.clone()
+                    && !self.world.tickets.contains_key(&bought.ticket.grant.id)
+                {
+                    self.world.hand_out(PendingPrint { ticket: bought.ticket.clone(), issue, is_copy: false });
+                    self.count("tickets");
+                }
+            }
+            self.office_trail.push(purchase);
+        }
+        result
+    }
+
+    fn apply(&mut self, id: Uuid, event: PurchaseEvent) -> bool {
+        self.commit(|ledger, _, now| ledger.apply(id, event, now).is_ok())
+    }
+
+    fn answer(&mut self, report: VenueShopReport) -> Option<ShopRequests> {
+        let parts = report.mirror.clone();
+        let outcome = self.commit(|ledger, _, now| ledger.take_report(report, now)).ok()?;
+        parts.into_iter().for_each(|part| self.mirror.take(part));
+        for purchase in self.ledger.purchases.values_mut() {
+            purchase.progress.is_venue_due |= outcome.is_replay_due && purchase.status == PurchaseStatus::Issued;
+        }
+        let mut due = Vec::from_iter(self.ledger.purchases.values().filter(|it| it.progress.is_venue_due).cloned());
+        due.sort_by_key(Purchase::venue_turn);
+        Some(from_body(&to_body(&self.ledger.state.requests(due, outcome.released))).expect("readable"))
+    }
+
+    /// Half of a round: the report, or its answer.
+    fn sync(&mut self) {
+        let venue = &mut self.world.server.state;
+        if let Some(requests) = self.requests.take() {
+            return venue.take_shop_requests(requests, self.world.now);
+        }
+        let report = venue.shop_report(self.world.now);
+        if self.world.is_unlucky() {
+            self.late_report = Some(report.clone());
+        }
+        if !self.is_cut_off && !self.world.is_unlucky() {
+            self.requests = self.answer(report).filter(|_| !self.world.is_unlucky());
+        }
+    }
+
+    fn settle(&mut self) {
+        (0..30).for_each(|_| self.sync());
+        self.world.settle();
+    }
+
+    fn order(&mut self) {
+        let random = &mut self.world.random;
+        let mut wish = SeatWish { session: SESSION, ..SeatWish::default() };
+        match random.random_range(0..3) {
+            0 => wish.seats.push((random.random_range(0..SEATS), String::new())),
+            count => wish.tariffs.push((String::new(), count)),
+        }
+        let id = Uuid::from_u128(random.random());
+        let new = NewPurchase { id, wish, ..NewPurchase::default() };
+        self.commit(|ledger, mirror, now| ledger.place(new, mirror, now).is_ok());
+        (0..self.world.random.random_range(0..8)).for_each(|_| self.sync());
+        let was_held = self.ledger.purchases.get(&id).is_some_and(|purchase| purchase.status == PurchaseStatus::Held);
+        let purchase = self.commit(|ledger, mirror, now| ledger.fall_back(id, mirror, now).cloned());
+        let Some(purchase) = purchase.ok().filter(|purchase| purchase.status == PurchaseStatus::Held) else { return };
+        self.count(if was_held { "held by the venue" } else { "held from the allotment" });
+
+        let tickets = Vec::from_iter(purchase.tickets.into_iter().map(|bought| bought.ticket));
+        let line =
+            |ticket: &Ticket| json!({ "sums": { "paid": ticket.price, "tax": Money::ZERO }, "rate": ticket.vat });
+        let bill = json!({ "lines": Vec::from_iter(tickets.iter().map(line)), "prices": "included" });
+        let checkout = Some(HostedCheckout { id: id.to_string(), url: String::new() });
+        assert!(
+            self.apply(id, PurchaseEvent::Billed { bill: serde_json::from_value(bill).expect("a bill"), checkout })
+        );
+        self.unpaid.push(OnlinePayment {
+            id: id.to_string(),
+            checkout: id.to_string(),
+            purchase: id,
+            store: String::new(),
+            email: String::new(),
+            amount: tickets.iter().map(|ticket| ticket.price).sum(),
+        });
+    }
+
+    fn pay(&mut self) {
+        let Some(payment) = self.unpaid.pop() else { return };
+        self.notices.extend(vec![payment.purchase; self.world.random.random_range(0..3)]);
+        self.charges.insert(payment.purchase, Charge { payment, refunds: Vec::new() });
+    }
+
+    fn notify(&mut self, id: Uuid) {
+        let payment = self.charges[&id].payment.clone();
+        self.commit(|ledger, _, now| ledger.take_payment(payment, now).is_ok());
+    }
+
+    fn ask_refund(&mut self) {
+        let Some(id) = self.charges.keys().copied().choose(&mut self.world.random) else { return };
+        let tickets = [self.world.random.random_range(0..2)].into();
+        let basis = RefundBasis::Terms { least: Money::ZERO };
+        self.apply(
+            id,
+            PurchaseEvent::RefundAsked(RefundWish { id: Uuid::now_v7(), tickets, basis, by: String::new() }),
+        );
+    }
+
+    /// Ends holds and pays refunds. The provider's answer may be lost.
+    fn work(&mut self) {
+        let due = self.ledger.purchases.values().filter(|it| it.is_open() || it.granted_refund().is_some());
+        for purchase in Vec::from_iter(due.cloned()) {
+            let is_ready = self.apply(purchase.id, PurchaseEvent::Expired);
+            let Some(refund) = purchase.granted_refund().filter(|_| is_ready) else { continue };
+            let listed = &mut self.charges.get_mut(&purchase.id).expect("it was paid").refunds;
+            let own_id = Some(refund.receipt.0);
+            if listed.iter().all(|known| known.own_id != own_id) {
+                listed.push(ProviderRefund { own_id, amount: refund.amount, state: ProviderRefundState::Paid });
+                for line in &refund.lines {
+                    let held = self.world.tickets.get_mut(&purchase.tickets[line.index].ticket.grant.id).expect("sold");
+                    assert!(!held.is_refunded && held.entries == 0, "I-T18");
+                    held.is_refunded = true;
+                    *self.seen.entry("refunds").or_default() += 1;
+                }
+            }
+            let event = PurchaseEvent::RefundsListed(listed.clone());
+            if !self.world.is_unlucky() {
+                self.apply(purchase.id, event);
+            }
+        }
+    }
+
+    fn back_up(&mut self) {
+        self.office_backup = self.ledger.clone();
+        self.office_trail.clear();
+        self.world.server.commit();
+        self.world.server.trail.clear();
+        self.venue_backup = self.world.server.disk.clone();
+    }
+
+    fn restore_office(&mut self) {
+        self.count("restores of the head office");
+        self.late_report = None;
+        self.ledger = self.office_backup.clone();
+        self.ledger.state.restored();
+        self.office_trail.iter().for_each(|copy| self.ledger.adopt(copy.clone()));
+    }
+
+    /// What was under way is lost with the process.
+    fn restore_venue(&mut self) {
+        self.count("restores of the venue");
+        self.venue_restores += 1;
+        self.late_report = None;
+        self.requests = None;
+        let World { server, now, late, .. } = &mut self.world;
+        late.clear();
+        server.commit();
+        server.disk = self.venue_backup.clone();
+        server.restart(*now);
+        server.state.restored(self.venue_restores << 32, *now);
+        for change in &server.trail {
+            server.state.redo(serde_json::from_str(change).expect("a change"), *now);
+        }
+    }
+
+    fn step(&mut self) {
+        let world = &mut self.world;
+        let till = world.random.random_range(1..=3);
+        match world.random.random_range(0..100) {
+            0..7 => world.cashier(till),
+            7..11 => world.refund(till),
+            11..13 => world.usher(GATES[till as usize % 2]),
+            13 => {
+                let seats = (0..2).map(|_| world.random.random_range(0..SEATS)).collect();
+                world.server.state.mark(SESSION, &seats, &SeatMark::Allotted(SHOP), "admin", world.now).ok();
+            }
+            14 if till == 1 => {
+                world.server.state.unmark(SESSION, &(0..SEATS).collect(), "admin", world.now);
+                world.now += TimeDelta::minutes(11);
+                self.work();
+                (0..12).for_each(|_| self.sync());
+                if self.world.move_session() {
+                    self.count("changes of the hall");
+                }
+            }
+            15..20 => self.order(),
+            20..23 => self.pay(),
+            23..27 if !self.notices.is_empty() => {
+                let id = self.notices.swap_remove(world.random.random_range(0..self.notices.len()));
+                self.notify(id);
+            }
+            27..31 => self.ask_refund(),
+            31..36 => self.work(),
+            36 => self.is_cut_off = till == 1,
+            37 => drop(self.late_report.take().map(|report| self.answer(report))),
+            38 => match world.random.random_range(0..8) {
+                0 => self.restore_office(),
+                1 => self.restore_venue(),
+                2 | 3 => self.back_up(),
+                _ => {}
+            },
+            39..52 => self.sync(),
+            _ => world.background(),
+        }
+    }
+
+    fn check_at_rest(&mut self) {
+        self.is_cut_off = false;
+        self.world.calm_down();
+        self.settle();
+        Vec::from_iter(self.charges.keys().copied()).into_iter().for_each(|id| self.notify(id));
+        for _ in 0..3 {
+            self.settle();
+            self.world.now += TimeDelta::minutes(20);
+            self.work();
+        }
+        self.settle();
+        self.world.server.state.tick(self.world.now);
+        self.world.compare_with_server();
+
+        for (id, Charge { payment, refunds }) in &self.charges {
+            let receipt = self.ledger.purchases[id].receipt;
+            let live =
+                self.world.tickets.values().filter(|held| held.paper.issue.receipt == receipt && !held.is_refunded);
+            let kept = payment.amount - refunds.iter().map(|refund| refund.amount).sum();
+            assert_eq!(kept, live.map(|held| held.paper.issue.paid).sum(), "I-T16: {:?}", self.ledger.purchases[id]);
+        }
+        for purchase in self.ledger.purchases.values() {
+            assert!(purchase.status != PurchaseStatus::Issued || self.charges.contains_key(&purchase.id));
+            assert!(purchase.trouble.is_none() && purchase.venue_turn().is_none(), "{purchase:?}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn invariant_it16_to_it18_and_the_others_hold_with_online_payments_schedule_edits_and_restores() {
+    let mut seen = BTreeMap::new();
+    for seed in (effort::first_seed()..).take(effort::setting("OPENSTORE_TEST_SEEDS").unwrap_or(effort::share(8, 500)))
+    {
+        eprintln!("seed {seed}");
+        let mut online = OnlineWorld { seen, ..OnlineWorld::new(seed) };
+        (0..STEPS).for_each(|_| online.step());
+        online.check_at_rest();
+        seen = online.seen;
+    }
+    eprintln!("{seen:?}");
+    assert!(seen.len() == 9 && seen.values().all(|count| *count >= 2), "too little has happened: {seen:?}");
+}
