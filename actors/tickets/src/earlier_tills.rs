@@ -40,7 +40,9 @@ pub(crate) fn programme(actual: &Programme) -> Programme {
 pub(crate) fn refusal(actual: TicketError) -> TicketError {
     match actual {
         TicketError::Stolen | TicketError::BreaksGroup(_) => TicketError::NeedsOther,
-        TicketError::SoldByAgent(_) | TicketError::SoldOnline => TicketError::TooLateToRefund,
+        TicketError::SoldByAgent(_) | TicketError::SoldOnline | TicketError::PaymentTakenBack => {
+            TicketError::TooLateToRefund
+        }
         TicketError::Replaced => TicketError::NoTicket,
         known => known,
     }

@@ -65,6 +65,8 @@ pub enum TicketError {
     SoldByAgent(String),
     /// The money goes back through the online shop.
     SoldOnline,
+    /// The online payment is disputed, or was refunded at the provider's own pages.
+    PaymentTakenBack,
 }
 
 impl TicketError {

@@ -67,18 +67,6 @@ pub enum TicketRequest {
     Receipts(Vec<ReceiptAttempt>),
 }
 
-impl TicketRequest {
-    /// Lists the tickets that the till is about to refund or exchange.
-    pub(crate) fn returned_tickets(&self) -> Vec<TicketId> {
-        match self {
-            TicketRequest::Quote(tickets) | TicketRequest::Return { tickets, .. } => tickets.clone(),
-            TicketRequest::Excuse { ticket, .. } => vec![*ticket],
-            TicketRequest::Claim(needs) => needs.refunds.iter().copied().chain(needs.exchanged()).collect(),
-            _ => Vec::new(),
-        }
-    }
-}
-
 /// This fraction of what was paid for a ticket goes back. `whole` is positive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RefundShare {

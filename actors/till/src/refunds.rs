@@ -118,7 +118,9 @@ pub(crate) fn require_returnable(open_return: Option<&OpenReceipt>, found: &Foun
 pub(crate) async fn refundable(till_state: &TillState, found: &FoundReceipt) -> Result<Refundable, TillError> {
     let sale = &found.receipt;
     let can_take = |paid: &&v1::ReceiptTender| {
-        paid.tender.wallet().is_none() || paid.tender == TenderKind::Credit || was_debited(sale, paid.tender)
+        let is_reachable =
+            paid.tender.wallet().is_none() || paid.tender == TenderKind::Credit || was_debited(sale, paid.tender);
+        is_reachable && !paid.proof.as_ref().is_some_and(|proof| proof.is_online())
     };
     let payment =
         |paid: &v1::ReceiptTender| Tender { proof: paid.proof.clone(), ..Tender::new(paid.tender, paid.amount) };

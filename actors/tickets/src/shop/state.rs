@@ -353,7 +353,13 @@ impl ShopState {
                     purchase.progress.letters.push(PurchaseLetter::Tickets);
                 }
             }
-            PurchaseEvent::Troubled(trouble) => purchase.trouble = trouble,
+            PurchaseEvent::Troubled(trouble) => {
+                // Tills pay nothing out while a payment is disputed.
+                if [&purchase.trouble, &trouble].contains(&&Some(PurchaseTrouble::Disputed)) {
+                    purchase.tell_venue();
+                }
+                purchase.trouble = trouble;
+            }
         }
         Ok(())
     }

@@ -1,5 +1,6 @@
 //! The venue's part in online sales: it answers the shop's requests, and reports what the shop must know.
 
+mod at_tills;
 mod holds;
 mod mirroring;
 mod purchases;

@@ -11,10 +11,9 @@ use super::recovery::VenueChange;
 use super::sales::FoundTicket;
 use super::{Venue, VenueMachine};
 use crate::code::TicketPublicKey;
-use crate::ids::{SessionId, TicketId};
+use crate::ids::SessionId;
 use crate::plan::{HallId, SeatNo, SeatingPlan};
-use crate::shop::SHOP;
-use crate::ticket_error::{TicketError, ensure};
+use crate::ticket_error::TicketError;
 use crate::wire::{RefundShare, SeatAllotment, TicketFact, TicketRequest, TicketSyncRequest, TicketSyncResponse};
 use crate::{VenueTime, earlier_tills};
 
@@ -28,19 +27,21 @@ impl Venue {
     pub fn handle_request(&mut self, till: TillId, request: TicketRequest, now: VenueTime) -> Vec<u8> {
         let is_earlier = self.earlier_machines.contains(&till);
         let readable = |refusal| if is_earlier { earlier_tills::refusal(refusal) } else { refusal };
-        if let Err(refusal) = self.require_not_online(&request.returned_tickets()) {
-            return to_body(&Err::<(), _>(readable(refusal)));
-        }
         match request {
             TicketRequest::Sync(report) => to_body(&self.sync(till, *report, now)),
             TicketRequest::Plan { hall, from } => to_body(&self.part_of_plan(hall, from)),
             TicketRequest::Claim(declared) => to_body(&self.claim(till, declared, now).map_err(readable)),
             TicketRequest::Quote(ids) => {
-                let shares = self.refund_shares(&ids, now).map_err(readable);
+                let shares =
+                    self.require_not_online(&ids).and_then(|()| self.refund_shares(&ids, now)).map_err(readable);
                 to_body(&shares.map(|shares| Vec::from_iter(shares.into_iter().map(RefundShare::percent))))
             }
-            TicketRequest::Return { tickets, is_exchange: true } => to_body(&self.exchange_shares(&tickets, now)),
-            TicketRequest::Return { tickets, .. } => to_body(&self.refund_shares(&tickets, now)),
+            TicketRequest::Return { tickets, is_exchange: true } => {
+                to_body(&self.check_online_exchange(&tickets).and_then(|()| self.exchange_shares(&tickets, now)))
+            }
+            TicketRequest::Return { tickets, .. } => {
+                to_body(&self.check_online_refund(&tickets).and_then(|()| self.refund_shares(&tickets, now)))
+            }
             TicketRequest::Scan { code, scan } => {
                 let verdict = self.scan(&code, scan, now);
                 to_body(&Ok::<_, TicketError>(if is_earlier { earlier_tills::verdict(verdict) } else { verdict }))
@@ -51,7 +52,7 @@ impl Venue {
             TicketRequest::Find(text) => {
                 let found = self.find(&text, now).map_err(readable);
                 to_body(&found.map(|found| {
-                    let refund = self.require_not_online(&[found.sold.ticket.grant.id]).and(found.refund);
+                    let refund = self.check_online_refund(&[found.sold.ticket.grant.id]).and(found.refund);
                     FoundTicket { refund: refund.map_err(readable), ..found }
                 }))
             }
@@ -64,12 +65,6 @@ impl Venue {
                 to_body(&Ok::<_, TicketError>(self.next_receipts(till, attempts, now)))
             }
         }
-    }
-
-    /// Only the shop can pay an online payment back. A ticket that it has refunded is refused as such.
-    fn require_not_online(&self, ids: &[TicketId]) -> Result<(), TicketError> {
-        let mut known = ids.iter().filter_map(|id| self.tickets.get(id));
-        ensure(known.all(|sold| sold.issue.till != SHOP || sold.refunded_by.is_some()), TicketError::SoldOnline)
     }
 
     pub(super) fn part_of_plan(&self, hall: HallId, from: SeatNo) -> Result<(u64, usize, SeatingPlan), TicketError> {

@@ -180,6 +180,7 @@ impl Purchase {
         }
         if has_grown && self.unused_outside().is_positive() {
             self.trouble = Some(PurchaseTrouble::RefundedOutside(self.unused_outside()));
+            self.tell_venue();
             let refunded = self.paid_refunds().map(|refund| refund.amount).sum::<Money>() + self.unused_outside();
             if self.payment.as_ref().is_some_and(|payment| refunded >= payment.amount) {
                 self.refund_in_full(self.tickets_where(|validity| !validity.is_refunded()), now);
@@ -187,7 +188,7 @@ impl Purchase {
         }
     }
 
-    fn unused_outside(&self) -> Money {
+    pub(crate) fn unused_outside(&self) -> Money {
         (self.refunded_outside - self.paid_refunds().map(|refund| refund.paid_outside).sum()).max(Money::ZERO)
     }
 
