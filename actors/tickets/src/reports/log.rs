@@ -60,7 +60,7 @@ pub(crate) struct ReportLog {
 }
 
 /// The money that a till paid back for a ticket.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
 pub(crate) struct RefundPayout {
     pub(crate) till: TillId,
     pub(crate) amount: Money,

@@ -43,7 +43,7 @@ struct PurchaseRow {
     body: Vec<u8>,
 }
 
-fn read<T: DeserializeOwned>(body: &[u8]) -> Result<T, DbErr> {
+pub(super) fn read<T: DeserializeOwned>(body: &[u8]) -> Result<T, DbErr> {
     decode(body).map_err(|error| DbErr::Custom(format!("a record of the online shop cannot be read: {error}")))
 }
 

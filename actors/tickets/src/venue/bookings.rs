@@ -11,13 +11,14 @@ use uuid::Uuid;
 
 use super::Venue;
 use super::recovery::VenueChange;
+use super::seating::{SeatChoice, SeatOpening};
 use crate::VenueTime;
-use crate::best::{best, orphaned_seat};
+use crate::best::orphaned_seat;
 use crate::ids::SessionId;
-use crate::plan::{NAME_CHARS_MAX, PriceZone, SeatNo, SeatingPlan};
+use crate::plan::{NAME_CHARS_MAX, SeatNo, SeatingPlan};
 use crate::seats::{BookingNo, SeatMark, SeatSlot};
-use crate::setup::TicketPrice;
-use crate::ticket::{SeatPricing, TICKETS_MAX, Ticket, check_bundles};
+use crate::shop::purchase::SeatWish;
+use crate::ticket::{TICKETS_MAX, Ticket};
 use crate::ticket_error::{TicketError, ensure};
 use crate::wire::{BookingRequest, ReceiptNeeds};
 
@@ -81,8 +82,8 @@ impl Venue {
         if tariffs.is_empty() {
             tariffs.push((request.tariff.clone(), request.count));
         }
-        let best_count = tariffs.iter().map(|(_, count)| *count).fold(0, usize::saturating_add);
-        let count = if request.seats.is_empty() { best_count } else { request.seats.len() };
+        let wish = SeatWish { session: request.session, seats: request.seats, tariffs, zone: request.zone };
+        let count = wish.count();
         let seats_max = if channel == BookingChannel::Public { PUBLIC_SEATS_MAX } else { TICKETS_MAX };
         ensure((1..=seats_max).contains(&count), TicketError::SeatCount(seats_max as u32))?;
         if channel == BookingChannel::Public {
@@ -90,33 +91,19 @@ impl Venue {
             self.check_visitor_limit(visitor, count)?;
         }
 
-        let open = SeatSlot { mark: quota_of(&channel), taker: None };
-        let seats = if request.seats.is_empty() {
-            let tariffs: Vec<String> = tariffs.into_iter().flat_map(|(tariff, count)| vec![tariff; count]).collect();
-            self.best_seats(&request, &tariffs, &channel)?.into_iter().zip(tariffs).collect()
-        } else {
-            request.seats.clone()
-        };
-
-        let pricing =
-            SeatPricing { programme: &self.programme, plan: &|_| Some(plan), party: crate::digest(&request.id), now };
-        let mut tickets = Vec::new();
-        let mut seen = BTreeSet::new();
-        for (seat, tariff) in &seats {
-            self.check_seat((request.session, *seat), |slot| slot == open && seen.insert(*seat))?;
-            let zone = &plan.zone_of(&plan.seats[*seat as usize]).name;
-            let price = self.price_for(&channel, &session.scale, zone, tariff);
-            let price = price.ok_or_else(|| TicketError::NoPrice(format!("{zone} {tariff}").trim_end().to_owned()))?;
-            tickets.push(pricing.seat((request.session, *seat), &price.tariff)?);
-        }
+        let open = self.open_seats(request.session, plan, &channel);
+        let is_open = |seat: SeatNo| open[seat as usize];
+        let opening = &|seat| if is_open(seat) { SeatOpening::Open } else { SeatOpening::Taken };
+        let is_at_till = channel == BookingChannel::Till;
+        let tickets =
+            SeatChoice { programme: &self.programme, plan, opening, is_at_till, now }.tickets(&wish, request.id)?;
+        let chosen: BTreeSet<SeatNo> = wish.seats.iter().map(|(seat, _)| *seat).collect();
         if request.avoids_orphans
-            && !request.seats.is_empty()
-            && let Some(alone) = orphaned_seat(plan, &seen, |seat| self.slot((request.session, seat)) == open)
+            && let Some(alone) = orphaned_seat(plan, &chosen, is_open)
         {
             return Err(TicketError::LeavesSeatAlone(plan.name_of(alone)));
         }
         self.check_tariff_limits(&tickets, &ReceiptNeeds::default())?;
-        check_bundles(&tickets)?;
 
         self.counters.booking = self.counters.booking.max(NUMBERS_FROM) + 1;
         let booking = Booking {
@@ -141,50 +128,9 @@ impl Venue {
     }
 
     fn check_visitor_limit(&self, visitor: Option<u64>, count: usize) -> Result<(), TicketError> {
-        let limit = self.setup.visitor_seats;
-        if limit == 0 {
-            return Ok(());
-        }
         let own = self.bookings.values().filter(|booking| visitor.is_some() && booking.visitor == visitor);
         let held: usize = own.map(|booking| booking.tickets.len()).sum();
-        ensure(held + count <= limit as usize, TicketError::VisitorLimit(limit))
-    }
-
-    /// An empty tariff means the first one that the channel may have.
-    pub(super) fn price_for(
-        &self,
-        channel: &BookingChannel,
-        scale: &str,
-        zone: &str,
-        tariff: &str,
-    ) -> Option<&TicketPrice> {
-        let is_at_till = *channel == BookingChannel::Till;
-        let prices = if is_at_till { self.setup.tariffs(scale, zone) } else { self.setup.public_tariffs(scale, zone) };
-        prices.into_iter().find(|price| tariff.is_empty() || price.tariff == tariff)
-    }
-
-    /// Chooses a seat for each of `tariffs`, in the zone that was asked for.
-    pub(super) fn best_seats(
-        &self,
-        request: &BookingRequest,
-        tariffs: &[String],
-        channel: &BookingChannel,
-    ) -> Result<Vec<SeatNo>, TicketError> {
-        let (session, plan) = self.session(request.session)?;
-        let distinct: BTreeSet<&String> = tariffs.iter().collect();
-        let is_wanted = |zone: &PriceZone| {
-            let is_named = request.zone.is_empty() || request.zone == zone.name;
-            is_named
-                && distinct.iter().all(|tariff| self.price_for(channel, &session.scale, &zone.name, tariff).is_some())
-        };
-        let wanted_zones: Vec<bool> = plan.zones.iter().map(is_wanted).collect();
-        let wish = || distinct.iter().fold(request.zone.clone(), |wish, tariff| format!("{wish} {tariff}"));
-        ensure(wanted_zones.contains(&true), TicketError::NoPrice(wish().trim().to_owned()))?;
-
-        let open = self.open_seats(request.session, plan, channel);
-        let is_open = |seat| open[seat as usize];
-        let found = best(plan, tariffs.len(), is_open, |seat| wanted_zones[usize::from(seat.zone)]);
-        found.map(|found| found.seats).ok_or(TicketError::NoneTogether(tariffs.len() as u32))
+        self.setup.check_visitor_seats(held + count)
     }
 
     pub(super) fn put_booking(&mut self, booking: Booking, now: VenueTime) {
