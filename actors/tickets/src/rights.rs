@@ -6,7 +6,7 @@ web::declare_rights! {
     /// Change halls, sessions, ticket prices and gates; block and allot seats.
     ManageTickets { position: 180, roles: [StoreAdmin] },
     /// See the orders of the online shop, with their buyers' names and addresses.
-    ViewOnlineSales { position: 182, roles: [HqAnalyst, StoreAdmin] },
+    ViewOnlineSales { position: 182, roles: [HqAnalyst, StoreAdmin], part_of: [ServeOnlineBuyers] },
     /// Refund online orders, and send their tickets again, also to another address.
     ServeOnlineBuyers { position: 184, roles: [StoreAdmin] },
 }

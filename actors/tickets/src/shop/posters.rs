@@ -14,21 +14,20 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use web::address::with_query;
 
-use super::TicketShop;
 use super::settings::LOG_AREA;
+use super::{ShopError, TicketShop};
 use crate::setup::{Show, ShowId, VenueSetup};
 
-/// No store's code has a dot, so this path hides no venue.
-pub(crate) const PICTURE_PATH: &str = "/shop/poster.jpg";
+pub(crate) const PICTURE_PATH: &str = "/shop/posters/picture";
 /// In Base64 such a picture still fits an action of the trail, so that a restore brings it back.
 pub(crate) const PICTURE_BYTES_MAX: usize = 180_000;
 const REDO_KIND: &str = "shop_poster";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ShowPoster {
+pub(crate) struct ShowPoster {
     /// It changes with the picture, so a browser may keep what it gets.
-    pub url: Option<String>,
-    pub description: String,
+    pub(crate) url: Option<String>,
+    pub(crate) description: String,
 }
 
 /// A show that can have a poster.
@@ -100,6 +99,10 @@ pub(crate) async fn read(db: &dyn Executor, keys: &[String]) -> Result<BTreeMap<
     Ok(rows.into_iter().map(poster).collect())
 }
 
+pub(crate) async fn read_one(db: &dyn Executor, key: &str) -> Result<ShowPoster, DbErr> {
+    Ok(read(db, &[key.to_owned()]).await?.remove(key).unwrap_or_default())
+}
+
 pub(crate) async fn picture(db: &dyn Executor, key: &str, version: i64) -> Result<Option<Vec<u8>>, DbErr> {
     let select = "SELECT picture FROM ticket_poster WHERE name = $1 AND version = $2 AND version <> 0";
     db::sql(select, [key.into(), version.into()]).fetch_value(db).await
@@ -122,7 +125,7 @@ async fn write(db: &dyn Executor, key: &str, edit: &PosterEdit) -> Result<(), Db
 impl TicketShop {
     /// Returns the posters by the venue's own ids. A show that the chain has taken over keeps the venue's poster until
     /// the chain gives it one.
-    pub async fn posters(&self, store: &str) -> Result<BTreeMap<ShowId, ShowPoster>, DbErr> {
+    pub(crate) async fn posters(&self, store: &str) -> Result<BTreeMap<ShowId, ShowPoster>, ShopError> {
         let mirror = self.mirror(store).await?;
         let setup = &mirror.programme.setup;
         let keys = |show: &Show| [PosterSubject::of(store, setup, show).key(), key(store, show.id)];
@@ -135,7 +138,7 @@ impl TicketShop {
         let key = subject.key();
         let transaction = self.database.begin().await?;
         let fields = async || {
-            let poster = read(&transaction, std::slice::from_ref(&key)).await?.remove(&key).unwrap_or_default();
+            let poster = read_one(&transaction, &key).await?;
             Ok::<_, DbErr>(
                 json!({ "name": subject.title, "poster_hash": poster.url, "description": poster.description }),
             )

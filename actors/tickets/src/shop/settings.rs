@@ -36,27 +36,27 @@ const OFFER_MINUTES_MAX: u32 = 24 * 60;
 
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct ShopSettings {
+pub(crate) struct ShopSettings {
     /// It has no path and no closing slash: `https://tickets.example.com`.
-    pub public_url: String,
+    pub(crate) public_url: String,
     /// It tells our payments from those of other sites on the same account, so it stays when the address changes.
-    pub site_id: String,
-    pub account: ProviderAccount,
-    pub terms_url: String,
-    pub contact: String,
-    pub venues: BTreeMap<String, VenueShop>,
+    pub(crate) site_id: String,
+    pub(crate) account: ProviderAccount,
+    pub(crate) terms_url: String,
+    pub(crate) contact: String,
+    pub(crate) venues: BTreeMap<String, VenueShop>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct VenueShop {
-    pub is_open: bool,
+pub(crate) struct VenueShop {
+    pub(crate) is_open: bool,
     /// This till makes the receipts.
-    pub till: Option<TillId>,
-    pub guests_may_refund: bool,
-    pub has_waiting_list: bool,
+    pub(crate) till: Option<TillId>,
+    pub(crate) guests_may_refund: bool,
+    pub(crate) has_waiting_list: bool,
     /// Somebody on the waiting list has this long to buy the seats that are offered.
-    pub offer_minutes: u32,
+    pub(crate) offer_minutes: u32,
 }
 
 impl Default for VenueShop {
@@ -82,12 +82,12 @@ pub(crate) enum ShopSettingsEdit {
 }
 
 impl ShopSettings {
-    pub fn order_url(&self, id: Uuid) -> String {
+    pub(crate) fn order_url(&self, id: Uuid) -> String {
         format!("{}/shop/orders/{id}", self.public_url)
     }
 
     /// A venue that nobody has set up is closed.
-    pub fn venue(&self, store: &str) -> VenueShop {
+    pub(crate) fn venue(&self, store: &str) -> VenueShop {
         self.venues.get(store).cloned().unwrap_or_default()
     }
 
@@ -193,17 +193,17 @@ fn account_fields(settings: &ShopSettings) -> Value {
     json!({ "secret_key_hash": key, "webhook_secret_hash": secret, "address": address })
 }
 
-pub struct ActiveShopSettings {
-    pub settings: ShopSettings,
+pub(crate) struct ActiveShopSettings {
+    pub(crate) settings: ShopSettings,
     /// There is none until the business has a currency, a public address and a key.
-    pub provider: Option<Arc<dyn CheckoutProvider>>,
+    pub(crate) provider: Option<Arc<dyn CheckoutProvider>>,
     currency: String,
     read_at: Instant,
 }
 
 /// Clones share what they have read.
 #[derive(Clone)]
-pub struct ShopSettingsBook {
+pub(crate) struct ShopSettingsBook {
     database: Database,
     clock: Clock,
     directory: DirectoryCache,
@@ -232,7 +232,7 @@ impl ShopSettingsBook {
     }
 
     /// While one caller reads the settings again, the others go on with the last reading.
-    pub async fn current(&self) -> Result<Arc<ActiveShopSettings>, DbErr> {
+    pub(crate) async fn current(&self) -> Result<Arc<ActiveShopSettings>, DbErr> {
         let Some(active) = self.active.borrow().clone() else { return self.fresh().await };
         if active.read_at.elapsed() < FRESH_FOR {
             return Ok(active);

@@ -1,0 +1,189 @@
+//! Takes the posters and descriptions of shows, and serves the pictures to everybody.
+
+use std::collections::BTreeMap;
+
+use actix_web::http::header::{CACHE_CONTROL, ContentType};
+use actix_web::web::{Data, Payload, Query};
+use actix_web::{HttpRequest, HttpResponse};
+use askama::Template;
+use data_encoding::BASE64;
+use domain::validation_error;
+use serde::Deserialize;
+use serde_json::json;
+use web::address::with_query;
+use web::body::FormBody;
+use web::components::Panel;
+use web::forms::lenient::Lenient;
+use web::forms::{ACTION, FieldKind, Form, FormData, button, text};
+use web::http_error::{HttpError, HttpResult};
+use web::page::Page;
+use web::page_layout::{Flash, PageLayout, Section, redirect};
+use web::pictures::{PictureLimits, small_jpeg};
+use web::table::{Cell, TableOf};
+use web::texts::Localizer;
+
+use super::settings::{field, field_refusal};
+use super::{
+    PATH, POSTER, POSTER_PICTURE, POSTERS, ShopOfficePage, done, mirror_of, own_venues, render, require_own, with_tabs,
+};
+use crate::chain::book::ProgrammeBook;
+use crate::rights::ManageTickets;
+use crate::shop::TicketShop;
+use crate::shop::posters::{self, PICTURE_BYTES_MAX, PosterEdit, PosterSubject, ShowPoster};
+
+const LIMITS: PictureLimits = PictureLimits { megabytes: 20, side_pixels: 8_200 };
+/// A picture gets the first of these sizes at which its file is small enough.
+const SIDES_PIXELS: [u32; 3] = [720, 480, 256];
+const DESCRIPTION_CHARS_MAX: usize = 2_000;
+const LISTED_CHARS_MAX: usize = 80;
+
+type ManagerPage = Page<ManageTickets, TicketShop>;
+
+#[derive(Deserialize)]
+pub(super) struct PosterQuery {
+    show: String,
+    version: String,
+    done: String,
+}
+
+#[derive(Template)]
+#[template(path = "poster.html")]
+struct PosterTemplate<'a> {
+    l10n: &'a Localizer,
+    subject: &'a PosterSubject,
+    poster: &'a ShowPoster,
+}
+
+fn address(path: &str, subject: &PosterSubject) -> String {
+    with_query(path, [("show", subject.key().as_str())])
+}
+
+/// Returns the shows of the chain and of the visitor's venues, by the keys of their posters.
+async fn subjects(page: &ShopOfficePage) -> Result<BTreeMap<String, PosterSubject>, HttpError> {
+    let mut all = Vec::new();
+    for store in own_venues(page).await? {
+        let mirror = mirror_of(page, &store).await?;
+        let setup = &mirror.programme.setup;
+        all.extend(setup.shows.iter().map(|show| PosterSubject::of(&store, setup, show)));
+    }
+    if let Some(book) = page.site.app_state::<ProgrammeBook>() {
+        let shows = book.programme().await.map_err(HttpError::internal)?.shows;
+        all.extend(shows.into_iter().map(|show| PosterSubject { store: String::new(), id: show.id, title: show.name }));
+    }
+    Ok(all.into_iter().map(|subject| (subject.key(), subject)).collect())
+}
+
+/// Somebody who is bound to stores cannot change a poster of the whole chain.
+async fn own_subject(page: &ShopOfficePage, key: &str) -> Result<PosterSubject, HttpError> {
+    let subject = subjects(page).await?.remove(key).ok_or_else(HttpError::no_such_page)?;
+    require_own(page, &subject.store)?;
+    Ok(subject)
+}
+
+fn shortened(description: &str) -> String {
+    match description.char_indices().nth(LISTED_CHARS_MAX) {
+        Some((end, _)) => format!("{}…", &description[..end]),
+        None => description.to_owned(),
+    }
+}
+
+pub(super) async fn list(page: ManagerPage) -> HttpResult {
+    let page = page.erase_right();
+    let l10n = &page.l10n;
+    let (keys, mut subjects): (Vec<_>, Vec<_>) = subjects(&page).await?.into_iter().unzip();
+    subjects.sort_by_cached_key(|subject| subject.title.to_lowercase());
+    let stored = posters::read(&page.database.reader, &keys).await.map_err(HttpError::internal)?;
+    let poster = |subject: &PosterSubject| stored.get(&subject.key()).cloned().unwrap_or_default();
+    let directory = page.site.directory();
+    let table = TableOf::new(l10n.tr("office-posters"), subjects)
+        .text(l10n.tr("column-show"), |subject| Cell {
+            picture: Some(poster(subject).url.unwrap_or_default()),
+            link: page.principal.stores.has(&subject.store).then(|| address(POSTER, subject)),
+            ..Cell::text(&subject.title)
+        })
+        .text(l10n.tr("column-store"), |subject| match subject.store.as_str() {
+            "" => l10n.tr("office-all-venues"),
+            store => directory.store_name(store).to_owned(),
+        })
+        .text(l10n.tr("office-field-description"), |subject| {
+            Cell::text(shortened(&poster(subject).description)).tone("wide")
+        })
+        .or(l10n.tr("office-no-shows"));
+    render(&page, POSTERS, PageLayout { sections: vec![Section::of(table)], ..PageLayout::default() })
+}
+
+impl PosterTemplate<'_> {
+    fn form(&self) -> Form {
+        Form::post("", address(POSTER, self.subject), vec![button("save", self.l10n.tr("save"))])
+            .fields(vec![field(self.l10n, "description", FieldKind::Area).optional()])
+            .editing(&json!({ "description": self.poster.description }))
+    }
+
+    fn show(&self, page: &ShopOfficePage, flash: Flash) -> HttpResult {
+        let html = self.render().map_err(HttpError::internal)?;
+        let picture = Panel { title: page.tr("office-poster"), html, ..Panel::default() };
+        let mut about = Section::new(page.tr("office-about-show"));
+        about.forms.push(self.form());
+        let layout = PageLayout { flash, panels: vec![picture], sections: vec![about], ..PageLayout::default() };
+        page.render_sheet(&self.subject.title, PATH, &with_tabs(page, POSTERS, layout))
+    }
+}
+
+pub(super) async fn page(page: ManagerPage, query: Query<Lenient<PosterQuery>>) -> HttpResult {
+    let page = page.erase_right();
+    let subject = own_subject(&page, &query.show).await?;
+    let poster = posters::read_one(&page.database.reader, &query.show).await.map_err(HttpError::internal)?;
+    PosterTemplate { l10n: &page.l10n, subject: &subject, poster: &poster }.show(&page, done(&page.l10n, &query.done))
+}
+
+pub(super) async fn save(
+    page: ManagerPage,
+    query: Query<Lenient<PosterQuery>>,
+    FormBody(sent): FormBody<FormData>,
+) -> HttpResult {
+    let page = page.erase_right();
+    let l10n = &page.l10n;
+    let subject = own_subject(&page, &query.show).await?;
+    let poster = posters::read_one(&page.database.reader, &query.show).await.map_err(HttpError::internal)?;
+    let editor = PosterTemplate { l10n, subject: &subject, poster: &poster };
+    if let Some(flash) = editor.form().stale(l10n, &sent) {
+        return editor.show(&page, flash);
+    }
+    let description = text(&sent, "description").replace("\r\n", "\n");
+    if description.chars().count() > DESCRIPTION_CHARS_MAX {
+        let invalid = validation_error!("description", "bad-office-text", max = DESCRIPTION_CHARS_MAX);
+        return editor.show(&page, Flash::refused(field_refusal(l10n, &invalid), sent));
+    }
+    let edit = match text(&sent, ACTION) {
+        "save" => PosterEdit::Description(description),
+        "remove" => PosterEdit::Picture(String::new()),
+        _ => return Err(HttpError::bad_request(l10n.tr("office-no-action"))),
+    };
+    page.edit_poster(&page.principal.name, &subject, edit).await.map_err(HttpError::internal)?;
+    Ok(redirect(&format!("{}&done=saved", address(POSTER, &subject))))
+}
+
+pub(super) async fn upload(
+    page: ManagerPage,
+    query: Query<Lenient<PosterQuery>>,
+    request: HttpRequest,
+    body: Payload,
+) -> HttpResult {
+    let page = page.erase_right();
+    let subject = own_subject(&page, &query.show).await.map_err(HttpError::as_json)?;
+    let shrink = |original| {
+        let mut files = SIDES_PIXELS.into_iter().flat_map(|side| small_jpeg(&original, side));
+        files.find(|file| file.len() <= PICTURE_BYTES_MAX).ok_or_else(|| validation_error!("", "bad-picture-format"))
+    };
+    let file = LIMITS.receive(&page.l10n, &request, body, shrink).await?;
+    let saved = page.edit_poster(&page.principal.name, &subject, PosterEdit::Picture(BASE64.encode(&file))).await;
+    saved.map_err(|error| HttpError::internal(error).as_json())?;
+    Ok(HttpResponse::NoContent().finish())
+}
+
+pub(super) async fn picture(shop: Data<TicketShop>, query: Query<Lenient<PosterQuery>>) -> HttpResult {
+    let found = posters::picture(&shop.database.reader, &query.show, query.version.parse().unwrap_or(0)).await;
+    let file = found.map_err(HttpError::internal)?.ok_or_else(HttpError::no_such_page)?;
+    let caching = (CACHE_CONTROL, "public, max-age=31536000, immutable");
+    Ok(HttpResponse::Ok().insert_header(ContentType::jpeg()).insert_header(caching).body(file))
+}

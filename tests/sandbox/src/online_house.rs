@@ -1,0 +1,202 @@
+//! A venue that sells online: a [`House`] whose owner has opened the shop, with an emulated provider and a mail server.
+
+mod buyer;
+mod restores;
+
+use std::ops::{Deref, DerefMut};
+
+use db::scratch;
+use demo::chain::{ChainOptions, HQ};
+use domain::ids::TillId;
+use emulators::stripe::checkout::RunningCheckout;
+use messages::v1::business::{Business, StoreRecord, TillRecord};
+use messages::v1::licence::Product;
+use program::settings::ConfigSections;
+use runtime::clock::Clock;
+use tickets::plan::HallId;
+use tickets::programme::SessionId;
+use tickets::shop::TicketShop;
+use tickets::shop::purchase::Purchase;
+use uuid::Uuid;
+
+pub use self::buyer::{BuyerAnswer, OnlineBuyer, PlacedOrder};
+pub use self::restores::ServerBackup;
+use crate::house::House;
+use crate::mailbox::TestMailbox;
+use crate::program::free_port;
+use crate::visitor::{PASSWORD, Visitor};
+use crate::{PATIENCE, until};
+
+/// This till makes the receipts of online sales. Nobody opens a shift at it.
+pub const RECEIPT_TILL: u32 = 50;
+pub const SETTINGS: &str = "/online-sales/settings";
+
+pub struct OnlineHouse {
+    pub house: House,
+    /// The head office keeps this address when it is restarted.
+    pub at: String,
+    pub owner: Visitor,
+    pub stripe: RunningCheckout,
+    pub mailbox: TestMailbox,
+    postgres_url: Option<String>,
+}
+
+impl Deref for OnlineHouse {
+    type Target = House;
+    fn deref(&self) -> &House {
+        &self.house
+    }
+}
+
+impl DerefMut for OnlineHouse {
+    fn deref_mut(&mut self) -> &mut House {
+        &mut self.house
+    }
+}
+
+async fn name_business(house: &House) {
+    let business = Business {
+        name: "Corner Cinema".to_owned(),
+        country: "other".to_owned(),
+        currency: "RUB".to_owned(),
+        zone: "Europe/Moscow".parse().expect("a zone"),
+        language: "en".to_owned(),
+        product: Product::Show,
+        address: String::new(),
+        tax_number: String::new(),
+        is_setup_pending: false,
+    };
+    let records = house.chain.hq().expect("it runs").records();
+    records.put_business("", &business).await.expect("it is stored");
+    let store = StoreRecord { name: "High Street".to_owned(), ..StoreRecord::new(house.store.clone()) };
+    records.put_store("", &store).await.expect("it is stored");
+    records.put_till("", &TillRecord::new(store.code, TillId(RECEIPT_TILL))).await.expect("it is stored");
+}
+
+impl OnlineHouse {
+    pub async fn open(tills: u32, gates: u32) -> OnlineHouse {
+        let clock = Clock::by_hand("2026-06-01T12:00:00+03:00".parse().expect("a time"));
+        OnlineHouse::open_with(tills, gates, clock, |_| {}).await
+    }
+
+    /// The head office is on PostgreSQL if the tests have a server, unless `adjust` clears the options' databases.
+    pub async fn open_with(
+        tills: u32,
+        gates: u32,
+        clock: Clock,
+        adjust: impl FnOnce(&mut ChainOptions),
+    ) -> OnlineHouse {
+        let listen = format!("127.0.0.1:{}", free_port());
+        let at = format!("http://{listen}");
+        let mut postgres_url = scratch::address(Uuid::now_v7().to_string().as_ref(), HQ).await;
+        let fit = |options: &mut ChainOptions| {
+            options.hq_listen = listen;
+            options.admin_password = Some(PASSWORD.to_owned());
+            options.databases.extend(postgres_url.take().map(|url| (HQ.to_owned(), url)));
+            adjust(options);
+            postgres_url = options.databases.get(HQ).cloned();
+        };
+        let mut house = House::open_adjusted(tills, gates, clock.clone(), ConfigSections::default(), fit).await;
+        name_business(&house).await;
+        house.chain.ensure_till(&house.store, TillId(RECEIPT_TILL)).await.expect("the till starts");
+
+        let stripe = RunningCheckout::start().await.expect("the emulator starts");
+        stripe.set_clock(move || clock.now_ms());
+        stripe.send_webhooks_to(&format!("{at}/shop/webhook")).expect("an address");
+        let owner = Visitor::sign_in(&at, "admin", PASSWORD).await.expect("a session");
+        let online = OnlineHouse { house, at, owner, stripe, mailbox: TestMailbox::start().await, postgres_url };
+        online.open_shop().await;
+        online
+    }
+
+    async fn open_shop(&self) {
+        let port = self.mailbox.port.to_string();
+        let sender = ("sender", "tickets@example.com");
+        let mail = [("do", "save"), sender, ("server", "127.0.0.1"), ("port", &port), ("security", "plain")];
+        self.owner.submit("/deliveries/channel?kind=mail", &mail).await;
+        self.owner.submit(SETTINGS, &[("do", "site"), ("public_url", &self.at)]).await;
+        let account = self.stripe.account();
+        let keys = [
+            ("do", "account"),
+            ("secret_key", &account.secret_key),
+            ("webhook_secret", &account.webhook_secret),
+            ("address", &account.address),
+        ];
+        self.owner.submit(SETTINGS, &keys).await;
+        self.set_venue(&[]).await;
+        self.mirrored().await;
+    }
+
+    /// Saves the venue's form. Apart from `changes` the shop is open, with guests' refunds and a waiting list.
+    pub async fn set_venue(&self, changes: &[(&str, &str)]) {
+        let till = RECEIPT_TILL.to_string();
+        let flags = ["is_open", "guests_may_refund", "has_waiting_list"].map(|name| (name, "true"));
+        let form = [changes, &flags, &[("do", "save"), ("till", &till), ("offer_minutes", "60")]].concat();
+        self.owner.submit(&format!("/online-sales/venues/{}", self.store), &form).await;
+    }
+
+    pub fn shop(&self) -> TicketShop {
+        self.chain.hq().expect("it runs").site().app_state::<TicketShop>().expect("it has one").clone()
+    }
+
+    pub fn buyer(&self, email: &str) -> OnlineBuyer {
+        OnlineBuyer::new(&self.at, self.store.as_str(), email)
+    }
+
+    /// Plans a session that starts in that many minutes, and waits until the shop has it.
+    pub async fn on_sale(&self, hall: HallId, minutes: i64) -> SessionId {
+        let session = self.plan(hall, "", [minutes]).await[0];
+        self.mirrored().await;
+        session
+    }
+
+    /// Waits until the shop reaches the venue, and has its programme.
+    pub async fn mirrored(&self) {
+        until("the shop has the venue's programme", async || {
+            let programme = self.venue(|venue, _| venue.programme()).await;
+            let mirror = self.shop().mirror(self.store.as_str()).await.ok()?;
+            (mirror.is_reachable && mirror.programme.version == programme.version).then_some(())
+        })
+        .await;
+    }
+
+    pub async fn purchase(&self, id: Uuid) -> Purchase {
+        self.shop().purchase(id).await.expect("the order exists")
+    }
+
+    pub async fn purchase_when(&self, id: Uuid, what: &str, is_so: impl Fn(&Purchase) -> bool) -> Purchase {
+        let look = async || match self.shop().purchase(id).await {
+            Ok(purchase) if is_so(&purchase) => Ok(purchase),
+            other => Err(format!("{other:?}")),
+        };
+        harness::eventually(what, PATIENCE, std::time::Duration::from_millis(10), look).await
+    }
+
+    /// Cuts or mends the line between the venue and the head office. It does not wait until the shop has noticed.
+    pub async fn set_line(&mut self, is_up: bool) {
+        self.house.chain.set_store_link(&self.house.store, is_up).await.expect("the store answers");
+    }
+
+    pub async fn crash_office(&mut self) {
+        self.interrupt_office(async {}).await;
+    }
+
+    /// Kills the head office, runs `meanwhile`, and starts it again.
+    pub async fn interrupt_office(&mut self, meanwhile: impl Future<Output = ()>) {
+        let address = self.chain.hq().expect("it runs").addr();
+        let pause = async {
+            until("its port is free", async || std::net::TcpListener::bind(address).ok()).await;
+            meanwhile.await;
+        };
+        self.chain.interrupt_hq(pause).await.expect("it comes back");
+        self.owner = Visitor::sign_in(&self.at, "admin", PASSWORD).await.expect("a session");
+    }
+
+    pub async fn crash_venue(&mut self) {
+        self.house.chain.crash_store(&self.house.store).await.expect("it comes back");
+    }
+
+    pub async fn close(self) {
+        self.house.close().await;
+    }
+}
