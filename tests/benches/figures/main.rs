@@ -20,6 +20,7 @@ mod seats;
 mod stocking;
 mod table;
 mod tap;
+mod ticket_rush;
 mod till_steps;
 mod touch;
 mod turns;
@@ -34,7 +35,7 @@ use table::Table;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-const NAMES: [&str; 20] = [
+const NAMES: [&str; 22] = [
     "till",
     "ledger",
     "screen",
@@ -48,6 +49,8 @@ const NAMES: [&str; 20] = [
     "online-orders",
     "seats",
     "plans",
+    "rush",
+    "rush-large",
     "promotions",
     "stock",
     "receipts",
@@ -84,6 +87,8 @@ fn main() {
             "online-orders" => system.block_on(online_orders::measure(&mut table)),
             "seats" => system.block_on(seats::measure(&mut table)),
             "plans" => system.block_on(seats::measure_plans(&mut table)),
+            "rush" => system.block_on(ticket_rush::measure(&mut table, 1_000)),
+            "rush-large" => system.block_on(ticket_rush::measure(&mut table, 10_000)),
             "promotions" => system.block_on(promoting::measure(&mut table)),
             "stock" => system.block_on(stocking::measure(&mut table)),
             "receipts" => system.block_on(visits::receipts(&mut table)),

@@ -21,11 +21,20 @@ pub(crate) async fn measure(table: &mut Table, seats: u32) {
         bare.close().await;
         house.close().await;
 
-        let RushFigures { waits, sold_at_tills, busy_answers, last_ticket, last_answer, last_receipt, last_mail } = figures;
+        let RushFigures { waits, sold_at_tills, busy_answers, last_ticket, last_answer, last_receipt, last_mail } =
+            figures;
         let orders = rate(waits.len() as u64, last_ticket);
         let what = format!("{seats} seats, from the {}", if loads_plan { "plan" } else { "order" });
-        table.row(&what, format!("{orders:.0} paid orders a second"), format!("bare commits, {commits:.0}"), orders / commits);
-        table.note(format!("{} sold online and {sold_at_tills} at tills; {busy_answers} requests repeated", waits.len()));
+        table.row(
+            &what,
+            format!("{orders:.0} paid orders a second"),
+            format!("bare commits, {commits:.0}"),
+            orders / commits,
+        );
+        table.note(format!(
+            "{} sold online and {sold_at_tills} at tills; {busy_answers} requests repeated",
+            waits.len()
+        ));
         let mut times = Times::default();
         waits.into_iter().for_each(|wait| times.add(wait));
         table.note(format!("from a buyer's first request to the ticket: {}", times.spread()));

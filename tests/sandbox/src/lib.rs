@@ -25,6 +25,7 @@ pub mod rush;
 pub mod shop;
 pub mod stock_room;
 pub mod terminal;
+pub mod ticket_rush;
 pub mod touch;
 pub mod trade;
 pub mod visitor;

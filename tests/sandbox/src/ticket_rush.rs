@@ -107,7 +107,13 @@ impl TicketRush {
         number * STRIDE % self.seats
     }
 
-    async fn sell_at_till(self, house: &OnlineHouse, till: u32, session: SessionId, is_over: &Cell<bool>) -> Vec<SeatNo> {
+    async fn sell_at_till(
+        self,
+        house: &OnlineHouse,
+        till: u32,
+        session: SessionId,
+        is_over: &Cell<bool>,
+    ) -> Vec<SeatNo> {
         let share = (self.seats * TILLS_PERCENT / 100 / self.tills) as usize;
         let mut sold = Vec::new();
         for seat in (till - 1..self.seats).step_by(self.tills as usize).map(|number| self.favourite_seat(number)) {

@@ -64,7 +64,8 @@ impl RushCrowd {
     pub(super) fn storm(self) -> CrowdOutcome {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
         let buyers = stream::iter(0..self.rush.seats * BUYERS_PER_SEAT).map(|number| self.buy(number));
-        let winners = runtime.block_on(buyers.buffer_unordered(BUYERS_AT_ONCE_MAX).filter_map(std::future::ready).collect());
+        let winners =
+            runtime.block_on(buyers.buffer_unordered(BUYERS_AT_ONCE_MAX).filter_map(std::future::ready).collect());
         CrowdOutcome { winners, busy_answers: self.busy_answers.get() }
     }
 
@@ -110,7 +111,11 @@ impl RushCrowd {
         let began = Instant::now();
         loop {
             match request.try_clone().expect("its body is in memory").send().await {
-                Ok(answer) if !matches!(answer.status(), StatusCode::SERVICE_UNAVAILABLE | StatusCode::REQUEST_TIMEOUT) => return answer,
+                Ok(answer)
+                    if !matches!(answer.status(), StatusCode::SERVICE_UNAVAILABLE | StatusCode::REQUEST_TIMEOUT) =>
+                {
+                    return answer;
+                }
                 failure => assert!(began.elapsed() < PATIENCE, "{failure:?}"),
             }
             self.busy_answers.set(self.busy_answers.get() + 1);
