@@ -52,8 +52,8 @@ pub const SHOP: TillId = TillId(0);
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "online-sales",
     comes_back: &["online-sales"],
-    jumps: &["online-sales"],
-    loses: &[],
+    jumps: &["online-numbers"],
+    loses: &["payment-keys"],
     own_routes: &["/shop", "/online-sales", "/api/v1/online-sales"],
 };
 

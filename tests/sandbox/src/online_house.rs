@@ -4,18 +4,21 @@ mod buyer;
 mod restores;
 
 use std::ops::{Deref, DerefMut};
+use std::time::Duration;
 
-use db::scratch;
+use db::database::Database;
+use db::{QueryExt, scratch};
 use demo::chain::{ChainOptions, HQ};
 use domain::ids::TillId;
 use emulators::stripe::checkout::RunningCheckout;
+use messages::codec::decode;
 use messages::v1::business::{Business, StoreRecord, TillRecord};
 use messages::v1::licence::Product;
 use program::settings::ConfigSections;
 use runtime::clock::Clock;
 use tickets::plan::HallId;
 use tickets::programme::SessionId;
-use tickets::shop::TicketShop;
+use tickets::shop::mirror::MirrorPart;
 use tickets::shop::purchase::Purchase;
 use uuid::Uuid;
 
@@ -30,6 +33,8 @@ use crate::{PATIENCE, until};
 /// This till makes the receipts of online sales. Nobody opens a shift at it.
 pub const RECEIPT_TILL: u32 = 50;
 pub const SETTINGS: &str = "/online-sales/settings";
+/// The shop keeps its copy of a venue this long before it reads the database again.
+const MIRROR_CACHED_FOR: Duration = Duration::from_millis(200);
 
 pub struct OnlineHouse {
     pub house: House,
@@ -96,12 +101,11 @@ impl OnlineHouse {
             adjust(options);
             postgres_url = options.databases.get(HQ).cloned();
         };
-        let mut house = House::open_adjusted(tills, gates, clock.clone(), ConfigSections::default(), fit).await;
+        let mut house = House::open_adjusted(tills, gates, clock, ConfigSections::default(), fit).await;
         name_business(&house).await;
         house.chain.ensure_till(&house.store, TillId(RECEIPT_TILL)).await.expect("the till starts");
 
         let stripe = RunningCheckout::start().await.expect("the emulator starts");
-        stripe.set_clock(move || clock.now_ms());
         stripe.send_webhooks_to(&format!("{at}/shop/webhook")).expect("an address");
         let owner = Visitor::sign_in(&at, "admin", PASSWORD).await.expect("a session");
         let online = OnlineHouse { house, at, owner, stripe, mailbox: TestMailbox::start().await, postgres_url };
@@ -135,8 +139,8 @@ impl OnlineHouse {
         self.owner.submit(&format!("/online-sales/venues/{}", self.store), &form).await;
     }
 
-    pub fn shop(&self) -> TicketShop {
-        self.chain.hq().expect("it runs").site().app_state::<TicketShop>().expect("it has one").clone()
+    pub fn office_database(&self) -> &Database {
+        self.chain.hq().expect("it runs").database()
     }
 
     pub fn buyer(&self, email: &str) -> OnlineBuyer {
@@ -146,7 +150,8 @@ impl OnlineHouse {
     /// Plans a session that starts in that many minutes, and waits until the shop has it.
     pub async fn on_sale(&self, hall: HallId, minutes: i64) -> SessionId {
         let session = self.plan(hall, "", [minutes]).await[0];
-        self.mirrored().await;
+        let path = format!("/shop/{}/{session}", self.store);
+        until("the shop offers the session", async || self.owner.try_page(&path).await).await;
         session
     }
 
@@ -154,22 +159,37 @@ impl OnlineHouse {
     pub async fn mirrored(&self) {
         until("the shop has the venue's programme", async || {
             let programme = self.venue(|venue, _| venue.programme()).await;
-            let mirror = self.shop().mirror(self.store.as_str()).await.ok()?;
-            (mirror.is_reachable && mirror.programme.version == programme.version).then_some(())
+            let select = "SELECT body FROM ticket_mirror WHERE store = $1 AND name = 'programme'";
+            let select = db::sql(select, [self.store.as_str().into()]);
+            let body: Vec<u8> = select.fetch_value(&self.office_database().reader).await.expect("it is read")?;
+            let part = decode(&body).expect("a part");
+            let is_current = matches!(part, MirrorPart::Programme(copy) if copy.version == programme.version);
+            let page = self.owner.try_page(&format!("/online-sales/venues/{}", self.store)).await?;
+            (is_current && !page.contains("cannot reach the venue")).then_some(())
         })
         .await;
+        tokio::time::sleep(MIRROR_CACHED_FOR).await;
+    }
+
+    async fn find_purchase(&self, id: Uuid) -> Option<Purchase> {
+        let select = "SELECT venue_turn, body FROM ticket_purchase WHERE id = $1";
+        let rows = scratch::rows(&self.office_database().reader, select, [id.to_string().into()]).await;
+        let (venue_turn, body): (Option<i64>, Vec<u8>) = rows.expect("it is read").pop()?;
+        let mut purchase: Purchase = decode(&body).expect("a purchase");
+        purchase.progress.is_venue_due = venue_turn.is_some();
+        Some(purchase)
     }
 
     pub async fn purchase(&self, id: Uuid) -> Purchase {
-        self.shop().purchase(id).await.expect("the order exists")
+        self.find_purchase(id).await.expect("the order exists")
     }
 
     pub async fn purchase_when(&self, id: Uuid, what: &str, is_so: impl Fn(&Purchase) -> bool) -> Purchase {
-        let look = async || match self.shop().purchase(id).await {
-            Ok(purchase) if is_so(&purchase) => Ok(purchase),
+        let look = async || match self.find_purchase(id).await {
+            Some(purchase) if is_so(&purchase) => Ok(purchase),
             other => Err(format!("{other:?}")),
         };
-        harness::eventually(what, PATIENCE, std::time::Duration::from_millis(10), look).await
+        harness::eventually(what, PATIENCE, Duration::from_millis(10), look).await
     }
 
     /// Cuts or mends the line between the venue and the head office. It does not wait until the shop has noticed.

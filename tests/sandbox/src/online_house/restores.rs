@@ -88,7 +88,7 @@ impl OnlineHouse {
             postgres_url: self.postgres_url.clone(),
             folder: temporary_folder(),
         };
-        backup.taken_from(std::slice::from_ref(self.chain.hq().expect("it runs").database())).await
+        backup.taken_from(std::slice::from_ref(self.office_database())).await
     }
 
     pub async fn back_up_venue(&self) -> ServerBackup {
@@ -105,7 +105,7 @@ impl OnlineHouse {
     /// Kills the backup's server, restores it, and starts it again.
     pub async fn restore(&mut self, backup: &ServerBackup) {
         if backup.name == HEAD_OFFICE {
-            let database = self.chain.hq().expect("it runs").database().clone();
+            let database = self.office_database().clone();
             let restore = async {
                 if backup.postgres_url.is_none() {
                     database.close().await.expect("it closes");
