@@ -3,13 +3,14 @@
 import { all, one } from "./elements.js";
 import { centreOn, choose, isChosen, seatOf, seats } from "./plan.js";
 
-/** @typedef {{ seats: number[], summary: string, note: string, lines: { text: string, amount: string }[], total: string }} Quote */
+/** @typedef {{ seats: number[], summary: string, note: string, lines: { text: string, amount: string }[], total: string, refusal?: string }} Quote */
 
 const QUOTE_TIMEOUT_MS = 8000;
 
 const form = one("#order", HTMLFormElement);
 const counters = all(".tariff input", HTMLInputElement);
 const zone = all("[name=zone]", HTMLSelectElement).at(0);
+const promo = all("[name=promo]", HTMLInputElement).at(0);
 /** Until the customer touches the plan, the server chooses the seats. */
 let isByHand = seats.some(isChosen);
 /** These counters went up because a seat was chosen, and go down when one is given back. @type {HTMLInputElement[]} */
@@ -37,6 +38,11 @@ function show(quote, refusal) {
   });
   one("#lines", HTMLElement).replaceChildren(...lines);
   one("#total", HTMLElement).textContent = quote?.total ?? "";
+  for (const shown of all("[name=shown]", HTMLInputElement)) shown.value = quote?.total ?? "";
+  for (const warning of all("#bill-refusal", HTMLElement)) {
+    warning.textContent = quote?.refusal ?? "";
+    warning.hidden = !quote?.refusal;
+  }
 
   if (isByHand) return;
   const best = seats.filter((seat) => quote?.seats.includes(seat.id));
@@ -48,10 +54,11 @@ async function update() {
   asked += 1;
   const question = asked;
   if (!isByHand) choose(seats, false);
+  one("[name=suggested]", HTMLInputElement).value = isByHand ? "" : "1";
   const chosen = seats.filter(isChosen).map((seat) => seat.id);
   if (!chosen.length && !ticketCount()) return show(undefined);
 
-  const query = new URLSearchParams({ seats: chosen.join(), zone: zone?.value ?? "" });
+  const query = new URLSearchParams({ seats: chosen.join(), zone: zone?.value ?? "", promo: promo?.value ?? "" });
   for (const counter of counters) query.append(counter.name, counter.value);
   const sent = fetch(`${form.action}/quote?${query}`, { signal: AbortSignal.timeout(QUOTE_TIMEOUT_MS) });
   const answer = await sent.then((response) => response.json()).catch(() => ({ text: form.dataset.noAnswer }));
@@ -106,6 +113,17 @@ for (const button of all("#best", HTMLButtonElement)) {
   button.hidden = false;
   button.addEventListener("click", takeBest);
 }
+for (const button of all("#apply", HTMLButtonElement)) {
+  button.hidden = false;
+  button.addEventListener("click", update);
+}
+promo?.addEventListener("change", update);
+promo?.addEventListener("keydown", (event) => {
+  if (event.key !== "Enter") return;
+  // The buyer wants to see what the code gives, and not yet to pay.
+  event.preventDefault();
+  update();
+});
 zone?.addEventListener("change", takeBest);
 // By then a browser has put back the counts of a page that is visited again.
 addEventListener("pageshow", update);

@@ -1,10 +1,11 @@
 //! A hall as a picture whose seats can be chosen by mouse, finger or keyboard. `plan.js` keeps their states fresh.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
+use std::sync::{Arc, Mutex, PoisonError, Weak};
 
 use askama::Template;
 use web::http_error::HttpError;
-use web::texts::Localizer;
+use web::texts::{Language, Localizer};
 
 use crate::plan::{Caption, Seat, SeatKind, SeatNo, SeatingPlan};
 use crate::seats::{SeatMap, SeatState};
@@ -15,9 +16,17 @@ pub(super) const SEATS: &str = "seats";
 const MARGIN: i32 = 44;
 /// A row's label stands this far left of its first seat, if there is room.
 const LABEL_OFFSET: i32 = 26;
+const KEPT_DRAWINGS_MAX: usize = 64;
 
-#[derive(Template)]
-#[template(path = "plan.html")]
+/// Every buyer of a rush gets the same drawing, and naming its seats takes longer than all the rest of the page.
+static KEPT_DRAWINGS: Mutex<VecDeque<KeptDrawing>> = Mutex::new(VecDeque::new());
+
+struct KeptDrawing {
+    plan: Weak<SeatingPlan>,
+    language: Language,
+    svg: Arc<str>,
+}
+
 pub(super) struct PlanTemplate<'a> {
     pub(super) l10n: &'a Localizer,
     pub(super) plan: &'a SeatingPlan,
@@ -31,6 +40,22 @@ pub(super) struct PlanTemplate<'a> {
     pub(super) prices: Option<(&'a VenueSetup, &'a str)>,
     /// A refused form had chosen these seats.
     pub(super) chosen: &'a str,
+}
+
+#[derive(Template)]
+#[template(path = "plan.html")]
+struct PlanWithLegend<'a> {
+    picture: &'a PlanTemplate<'a>,
+    drawing: &'a str,
+}
+
+/// The seats without their states.
+#[derive(Template)]
+#[template(path = "plan_drawing.html")]
+struct PlanDrawing<'a> {
+    l10n: &'a Localizer,
+    plan: &'a SeatingPlan,
+    is_live: bool,
 }
 
 struct RowLabel<'a> {
@@ -51,11 +76,22 @@ struct PlanFrame {
     height: i32,
 }
 
-impl PlanTemplate<'_> {
-    pub(super) fn html(&self) -> Result<String, HttpError> {
-        self.render().map_err(HttpError::internal)
+/// Returns a drawing whose seats can be chosen, for [`PlanTemplate::around`].
+pub(super) fn kept_drawing(l10n: &Localizer, plan: &Arc<SeatingPlan>) -> Result<Arc<str>, HttpError> {
+    let language = l10n.language();
+    let mut drawings = KEPT_DRAWINGS.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some(kept) =
+        drawings.iter().find(|kept| kept.language == language && kept.plan.as_ptr() == Arc::as_ptr(plan))
+    {
+        return Ok(kept.svg.clone());
     }
+    let svg: Arc<str> = PlanDrawing { l10n, plan, is_live: true }.render().map_err(HttpError::internal)?.into();
+    drawings.push_front(KeptDrawing { plan: Arc::downgrade(plan), language, svg: svg.clone() });
+    drawings.truncate(KEPT_DRAWINGS_MAX);
+    Ok(svg)
+}
 
+impl PlanDrawing<'_> {
     fn seats(&self) -> impl Iterator<Item = (SeatNo, &Seat)> {
         self.plan.runs.iter().flatten().map(|number| (*number, &self.plan.seats[*number as usize]))
     }
@@ -98,10 +134,24 @@ impl PlanTemplate<'_> {
         let label = format!("{}, {}", seat_in_words(self.l10n, self.plan, seat), self.plan.zone_of(seat).name);
         if seat.kind.is_standard() { label } else { format!("{label}, {}", self.l10n.word(seat.kind.name())) }
     }
+}
+
+impl PlanTemplate<'_> {
+    pub(super) fn html(&self) -> Result<String, HttpError> {
+        self.around(&self.drawing().render().map_err(HttpError::internal)?)
+    }
+
+    pub(super) fn around(&self, drawing: &str) -> Result<String, HttpError> {
+        PlanWithLegend { picture: self, drawing }.render().map_err(HttpError::internal)
+    }
+
+    fn drawing(&self) -> PlanDrawing<'_> {
+        PlanDrawing { l10n: self.l10n, plan: self.plan, is_live: self.live.is_some() }
+    }
 
     /// Returns the kinds that the legend must explain.
     pub(super) fn kinds(&self) -> Vec<&'static str> {
-        let is_present = |kind: &SeatKind| self.seats().any(|(_, seat)| seat.kind == *kind);
+        let is_present = |kind: &SeatKind| self.drawing().seats().any(|(_, seat)| seat.kind == *kind);
         [SeatKind::Wheelchair, SeatKind::Companion].into_iter().filter(is_present).map(SeatKind::name).collect()
     }
 
@@ -138,9 +188,4 @@ fn seat_in_words(l10n: &Localizer, plan: &SeatingPlan, seat: &Seat) -> String {
     let row = seat.row_label.clone().unwrap_or_else(|| numbered("plan-row", &seat.row));
     let number = seat.seat_label.clone().unwrap_or_else(|| numbered("plan-seat", &seat.number));
     format!("{} {row}, {number}", plan.section_of(seat)).trim_start().to_owned()
-}
-
-/// Reads the value of the input [`SEATS`].
-pub(super) fn chosen(list: &str) -> BTreeSet<SeatNo> {
-    list.split(',').filter_map(|seat| seat.parse().ok()).collect()
 }

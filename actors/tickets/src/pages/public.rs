@@ -1,13 +1,14 @@
 //! The customers' pages: choose a session and seats, and get a number to pay with at the box office.
+//! The online shop draws its pages from the same parts.
 
-mod listing;
-mod offer;
-mod views;
+pub(super) mod front;
+pub(super) mod listing;
+pub(super) mod offer;
+pub(super) mod views;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use actix_web::http::header::{self, ContentType};
 use actix_web::web::{Data, Path, Query};
 use actix_web::{HttpRequest, HttpResponse};
 use askama::Template;
@@ -15,8 +16,8 @@ use chrono::NaiveDate;
 use serde::Deserialize;
 use uuid::Uuid;
 use web::body::FormBody;
+use web::forms::FormData;
 use web::forms::lenient::{Lenient, parsed};
-use web::forms::{FormData, text};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::redirect;
 use web::routes::{GuardedRoute, get, post};
@@ -24,18 +25,18 @@ use web::site::Site;
 use web::texts::Language;
 
 use super::asset;
-use super::picture::{self, PlanTemplate, SEATS};
 use crate::VenueTime;
 use crate::programme::{Programme, SessionId};
 use crate::seats::SeatState;
-use crate::ticket_error::{TicketError, ensure};
+use crate::ticket_error::TicketError;
 use crate::tree::TicketServer;
 use crate::venue::Venue;
 use crate::venue::bookings::{Booking, BookingChannel};
 use crate::wire::BookingRequest;
-use listing::{ListingTemplate, ProgrammeDay, is_reservable, open_days};
+use front::VenueFront;
+use listing::{ListingTemplate, ProgrammeDay, SeatShortage, first_day};
 use offer::{SessionOffer, TicketWish};
-use views::{COUNT_PREFIX, PublicTemplate, SeatBookingTemplate, SeatOrderTemplate, SeatsQuoteView, VenueFront};
+use views::{SeatBookingTemplate, SeatOrderTemplate, SeatsQuoteView, read_wish};
 
 const PATH: &str = "/book";
 
@@ -56,7 +57,7 @@ pub(super) fn routes() -> Vec<GuardedRoute> {
     ]
 }
 
-fn html(part: &impl Template) -> Result<String, HttpError> {
+pub(super) fn html(part: &impl Template) -> Result<String, HttpError> {
     part.render().map_err(HttpError::internal)
 }
 
@@ -73,7 +74,7 @@ fn day_of(venue: &Venue, day: NaiveDate, now: VenueTime) -> Result<ProgrammeDay,
             free.insert(*id, offer_of(venue, *id, now)?.map.count(SeatState::Free));
         }
     }
-    Ok(ProgrammeDay { day, free })
+    Ok(ProgrammeDay { day, free, shortage: SeatShortage::SoldOut })
 }
 
 /// A customer's request to a venue whose page is open.
@@ -98,7 +99,8 @@ impl PublicVisit {
         let name = site.title();
         let store = directory.stores.get(directory.code_of(&name));
         let address = store.map(|store| store.address.clone()).unwrap_or_default();
-        let front = VenueFront { l10n, name, address, currency: directory.currency() };
+        let front =
+            VenueFront { l10n, name, address, currency: directory.currency(), home: PATH.to_owned(), shop: None };
         Ok(PublicVisit { now: server.clock.now(), server, front, programme })
     }
 
@@ -113,55 +115,45 @@ impl PublicVisit {
         self.run(move |venue, now| offer_of(venue, id, now)).await
     }
 
-    fn render(&self, title: &str, refusal: Option<&HttpError>, parts: &[String]) -> HttpResult {
-        let page = html(&PublicTemplate { front: &self.front, title, refusal, parts })?;
-        let mut answer = HttpResponse::build(refusal.map_or(actix_web::http::StatusCode::OK, HttpError::status));
-        Ok(answer.insert_header(ContentType::html()).insert_header((header::CACHE_CONTROL, "no-store")).body(page))
-    }
-
     async fn listing(&self, day: NaiveDate, chosen: Option<SessionId>) -> Result<String, HttpError> {
         let shown = &self.run(move |venue, now| day_of(venue, day, now)).await?;
-        html(&ListingTemplate { l10n: &self.front.l10n, programme: &self.programme, shown, chosen, now: self.now })
+        html(&ListingTemplate {
+            front: &self.front,
+            posters: &BTreeMap::new(),
+            programme: &self.programme,
+            shown,
+            chosen,
+            now: self.now,
+        })
     }
 
     /// Without a day, the first is shown on which something can be reserved.
     async fn render_programme(&self, day: Option<NaiveDate>, refusal: Option<&HttpError>) -> HttpResult {
-        let day = day.or_else(|| open_days(&self.programme, self.now).pop_first()).unwrap_or(self.now.date_naive());
-        self.render(&self.front.l10n.tr("book-title"), refusal, &[self.listing(day, None).await?])
+        let day = day.unwrap_or_else(|| first_day(&self.front, &self.programme, self.now));
+        self.front.render(&self.front.l10n.tr("book-title"), refusal, &[self.listing(day, None).await?])
     }
 
     async fn render_session(&self, id: SessionId, sent: &FormData, refusal: Option<&HttpError>) -> HttpResult {
-        let found = self.run(move |venue, now| {
-            let offer = offer_of(venue, id, now)?;
-            ensure(is_reservable(&venue.programme(), &offer.session, now), TicketError::NotOnSale)?;
-            Ok(offer)
-        });
-        let offer = match found.await {
-            Ok(offer) => offer,
+        let offer = match self.offer(id).await {
+            Ok(offer) if self.front.offers(&self.programme, &offer.session, self.now) => offer,
+            Ok(_) => {
+                let refusal = HttpError::against_rules(TicketError::NotOnSale.message(&self.front.l10n));
+                return self.render_programme(None, Some(&refusal)).await;
+            }
             Err(refusal) => return self.render_programme(None, Some(&refusal)).await,
         };
 
-        let here = format!("{PATH}/{id}");
         let order = SeatOrderTemplate {
             front: &self.front,
             programme: &self.programme,
+            id,
             offer: &offer,
-            picture: PlanTemplate {
-                l10n: &self.front.l10n,
-                plan: &offer.plan,
-                live: Some((format!("{here}/seats"), offer.map.clone())),
-                states: &[SeatState::Free],
-                is_for_manager: false,
-                prices: None,
-                chosen: text(sent, SEATS),
-            },
-            here: &here,
-            booking: Uuid::from_u128(rand::random()),
             sent,
+            sale: None,
             now: self.now,
         };
         let listing = self.listing(offer.session.business_day(), Some(id)).await?;
-        self.render(&offer.session.show, refusal, &[listing, html(&order)?])
+        self.front.render(&offer.session.show, refusal, &[listing, html(&order)?])
     }
 
     async fn reserve(&self, mut request: BookingRequest, wish: TicketWish) -> Result<Booking, HttpError> {
@@ -195,18 +187,6 @@ async fn page(server: Data<TicketServer>, request: HttpRequest, id: Path<Session
 async fn seats(server: Data<TicketServer>, request: HttpRequest, id: Path<SessionId>) -> HttpResult {
     let offer = PublicVisit::begin(server, &request).await?.offer(*id).await?;
     Ok(HttpResponse::Ok().json(offer.map))
-}
-
-fn read_wish(sent: &FormData) -> TicketWish {
-    let counted = sent.iter().filter_map(|(input, count)| {
-        let count = count.trim().parse().ok().filter(|count| *count > 0)?;
-        Some((input.strip_prefix(COUNT_PREFIX)?.to_owned(), count))
-    });
-    TicketWish {
-        seats: picture::chosen(text(sent, SEATS)),
-        zone: text(sent, "zone").to_owned(),
-        tariffs: counted.collect(),
-    }
 }
 
 /// The query has the inputs of the form. Nothing is held.
@@ -267,7 +247,7 @@ async fn booking(server: Data<TicketServer>, request: HttpRequest, id: Path<Uuid
         Err(refusal) => return visit.render_programme(None, Some(&refusal)).await,
     };
     let title = visit.front.l10n.tr_with("booking", [("number", booking.number.to_string().into())]);
-    visit.render(&title, None, &[html(&SeatBookingTemplate { front: &visit.front, booking: &booking })?])
+    visit.front.render(&title, None, &[html(&SeatBookingTemplate { front: &visit.front, booking: &booking })?])
 }
 
 async fn cancel(server: Data<TicketServer>, request: HttpRequest, id: Path<Uuid>) -> HttpResult {

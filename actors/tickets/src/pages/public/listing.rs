@@ -3,12 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use askama::Template;
-use chrono::{Datelike, NaiveDate};
-use web::texts::Localizer;
+use chrono::NaiveDate;
 
+use super::front::VenueFront;
 use crate::VenueTime;
+use crate::ids::ShowId;
 use crate::programme::{Programme, Session, SessionId, business_day};
 use crate::setup::Show;
+use crate::shop::posters::ShowPoster;
+use crate::wording::weekday;
 
 const DAYS_SHOWN: usize = 4;
 /// From this many free places down, their number is told.
@@ -16,50 +19,65 @@ const FEW_PLACES: usize = 10;
 /// The style sheet has this many colours for the tiles of shows.
 const TILE_COLOURS: u64 = 6;
 
-pub(super) struct ProgrammeDay {
-    pub(super) day: NaiveDate,
+pub(in crate::pages) struct ProgrammeDay {
+    pub(in crate::pages) day: NaiveDate,
     /// The day's sessions that are on sale, each with the number of places that a customer can have.
-    pub(super) free: BTreeMap<SessionId, usize>,
+    pub(in crate::pages) free: BTreeMap<SessionId, usize>,
+    pub(in crate::pages) shortage: SeatShortage,
+}
+
+/// What it means that a session has no free place.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::pages) enum SeatShortage {
+    SoldOut,
+    WaitingList,
+    /// The venue may have places that the shop cannot sell now.
+    VenueUnreachable,
 }
 
 #[derive(Template)]
 #[template(path = "book/listing.html")]
-pub(super) struct ListingTemplate<'a> {
-    pub(super) l10n: &'a Localizer,
-    pub(super) programme: &'a Programme,
-    pub(super) shown: &'a ProgrammeDay,
-    pub(super) chosen: Option<SessionId>,
-    pub(super) now: VenueTime,
+pub(in crate::pages) struct ListingTemplate<'a> {
+    pub(in crate::pages) front: &'a VenueFront,
+    pub(in crate::pages) posters: &'a BTreeMap<ShowId, ShowPoster>,
+    pub(in crate::pages) programme: &'a Programme,
+    pub(in crate::pages) shown: &'a ProgrammeDay,
+    pub(in crate::pages) chosen: Option<SessionId>,
+    pub(in crate::pages) now: VenueTime,
 }
 
 struct ListedShow<'a> {
     show: &'a Show,
+    poster: Option<&'a ShowPoster>,
     times: Vec<ListedTime>,
 }
 
 struct ListedTime {
-    id: SessionId,
+    link: Option<String>,
     time: String,
     note: String,
-    is_open: bool,
     is_chosen: bool,
 }
 
-pub(super) fn is_reservable(programme: &Programme, session: &Session, now: VenueTime) -> bool {
-    session.is_on_sale(now) && now.naive_local() < programme.setup.released(session.starts)
-}
-
-/// Returns the days on which something can be reserved.
-pub(super) fn open_days(programme: &Programme, now: VenueTime) -> BTreeSet<NaiveDate> {
-    let open = programme.sessions.values().filter(|session| is_reservable(programme, session, now));
+fn open_days(front: &VenueFront, programme: &Programme, now: VenueTime) -> BTreeSet<NaiveDate> {
+    let open = programme.sessions.values().filter(|session| front.offers(programme, session, now));
     open.map(Session::business_day).collect()
 }
 
-pub(super) fn weekday(l10n: &Localizer, day: NaiveDate) -> String {
-    l10n.tr(&format!("weekday-{}", day.weekday().number_from_monday()))
+/// Returns the first day on which something is offered, or else today.
+pub(in crate::pages) fn first_day(front: &VenueFront, programme: &Programme, now: VenueTime) -> NaiveDate {
+    open_days(front, programme, now).pop_first().unwrap_or(now.date_naive())
 }
 
 impl ListedShow<'_> {
+    fn poster_url(&self) -> Option<&str> {
+        self.poster?.url.as_deref()
+    }
+
+    fn description(&self) -> &str {
+        self.poster.map_or("", |poster| &poster.description)
+    }
+
     fn initial(&self) -> String {
         self.show.name.chars().filter(|letter| letter.is_alphanumeric()).take(1).collect()
     }
@@ -70,16 +88,20 @@ impl ListedShow<'_> {
 }
 
 impl ListingTemplate<'_> {
+    fn is_unreachable(&self) -> bool {
+        self.shown.shortage == SeatShortage::VenueUnreachable
+    }
+
     /// One earlier day and some later ones stand around the shown one, so that every day can be reached.
     fn days(&self) -> Vec<NaiveDate> {
-        let mut days = open_days(self.programme, self.now);
+        let mut days = open_days(self.front, self.programme, self.now);
         days.insert(self.shown.day);
         let first = days.range(..self.shown.day).count().saturating_sub(1).min(days.len().saturating_sub(DAYS_SHOWN));
         days.into_iter().skip(first).take(DAYS_SHOWN).collect()
     }
 
     fn last_day(&self) -> NaiveDate {
-        open_days(self.programme, self.now).pop_last().unwrap_or(self.shown.day)
+        open_days(self.front, self.programme, self.now).pop_last().unwrap_or(self.shown.day)
     }
 
     fn today(&self) -> NaiveDate {
@@ -87,14 +109,14 @@ impl ListingTemplate<'_> {
     }
 
     fn day_name(&self, day: &NaiveDate) -> String {
-        if *day == self.now.date_naive() { self.l10n.tr("book-today") } else { weekday(self.l10n, *day) }
+        if *day == self.now.date_naive() { self.front.l10n.tr("book-today") } else { weekday(&self.front.l10n, *day) }
     }
 
     fn length(&self, show: &Show) -> String {
         let minutes = ("minutes", (show.minutes % 60).into());
         match show.minutes / 60 {
-            0 => self.l10n.tr_with("book-minutes", [minutes]),
-            hours => self.l10n.tr_with("book-hours", [("hours", hours.into()), minutes]),
+            0 => self.front.l10n.tr_with("book-minutes", [minutes]),
+            hours => self.front.l10n.tr_with("book-hours", [("hours", hours.into()), minutes]),
         }
     }
 
@@ -106,7 +128,7 @@ impl ListingTemplate<'_> {
             let time = self.listed_time(id, session, *free);
             match shows.iter_mut().find(|listed| listed.show.name == show.name) {
                 Some(listed) => listed.times.push(time),
-                None => shows.push(ListedShow { show, times: vec![time] }),
+                None => shows.push(ListedShow { show, poster: self.posters.get(&show.id), times: vec![time] }),
             }
         }
         shows
@@ -115,14 +137,21 @@ impl ListingTemplate<'_> {
     fn listed_time(&self, id: SessionId, session: &Session, free: usize) -> ListedTime {
         let zones = self.programme.halls.get(&session.hall).map_or(&[][..], |hall| &hall.zones);
         let is_public = zones.iter().any(|zone| !self.programme.setup.public_tariffs(&session.scale, zone).is_empty());
-        let is_offered = is_public && is_reservable(self.programme, session, self.now);
+        let is_offered = is_public && self.front.offers(self.programme, session, self.now);
+        let may_wait = is_offered && self.shown.shortage == SeatShortage::WaitingList;
+        let link = match free {
+            0 => may_wait.then(|| format!("{}/{id}/waiting", self.front.home)),
+            _ => is_offered.then(|| format!("{}/{id}#choose", self.front.home)),
+        };
         let note = match free {
-            0 if is_public => self.l10n.tr("book-sold-out"),
-            _ if !is_offered => self.l10n.tr("book-at-box-office"),
-            1..=FEW_PLACES => self.l10n.tr_with("book-left", [("count", free.into())]),
+            0 if may_wait => self.front.l10n.tr("buy-waiting-list"),
+            0 if is_public && self.is_unreachable() => self.front.l10n.tr("buy-try-later"),
+            0 if is_public => self.front.l10n.tr("book-sold-out"),
+            _ if !is_offered => self.front.l10n.tr("book-at-box-office"),
+            1..=FEW_PLACES if !self.is_unreachable() => self.front.l10n.tr_with("book-left", [("count", free.into())]),
             _ => self.programme.hall_name(session.hall).to_owned(),
         };
         let time = session.starts.format("%H:%M").to_string();
-        ListedTime { id, time, note, is_open: is_offered && free > 0, is_chosen: self.chosen == Some(id) }
+        ListedTime { link, time, note, is_chosen: self.chosen == Some(id) }
     }
 }

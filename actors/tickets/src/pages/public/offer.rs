@@ -13,35 +13,35 @@ use crate::setup::{TicketPrice, VenueSetup};
 use crate::ticket_error::TicketError;
 use crate::venue::bookings::PUBLIC_SEATS_MAX;
 
-pub(super) struct SessionOffer {
-    pub(super) session: Session,
-    pub(super) plan: Arc<SeatingPlan>,
+pub(in crate::pages) struct SessionOffer {
+    pub(in crate::pages) session: Session,
+    pub(in crate::pages) plan: Arc<SeatingPlan>,
     /// Customers see only what they can have, and what they cannot.
-    pub(super) map: SeatMap,
+    pub(in crate::pages) map: SeatMap,
     /// The public prices of each zone, by its index.
-    pub(super) prices: Vec<Vec<TicketPrice>>,
+    pub(in crate::pages) prices: Vec<Vec<TicketPrice>>,
 }
 
-pub(super) struct TicketWish {
+pub(in crate::pages) struct TicketWish {
     /// If there are none, the best ones in `zone` are wanted.
-    pub(super) seats: BTreeSet<SeatNo>,
+    pub(in crate::pages) seats: BTreeSet<SeatNo>,
     /// Empty for any.
-    pub(super) zone: String,
+    pub(in crate::pages) zone: String,
     /// Tariffs with their counts, none of which is 0.
-    pub(super) tariffs: Vec<(String, usize)>,
+    pub(in crate::pages) tariffs: Vec<(String, usize)>,
 }
 
-pub(super) struct QuotedSeat<'a> {
-    pub(super) number: SeatNo,
-    pub(super) price: &'a TicketPrice,
+pub(in crate::pages) struct QuotedSeat<'a> {
+    pub(in crate::pages) number: SeatNo,
+    pub(in crate::pages) price: &'a TicketPrice,
 }
 
-pub(super) struct SeatsQuote<'a> {
-    pub(super) seats: Vec<QuotedSeat<'a>>,
-    pub(super) is_split: bool,
+pub(in crate::pages) struct SeatsQuote<'a> {
+    pub(in crate::pages) seats: Vec<QuotedSeat<'a>>,
+    pub(in crate::pages) is_split: bool,
 }
 
-pub(super) enum WishRefusal {
+pub(in crate::pages) enum WishRefusal {
     CountsDiffer { seats: usize, tickets: usize },
     TariffMisfits(String),
     NoRoom,
@@ -49,7 +49,7 @@ pub(super) enum WishRefusal {
 }
 
 impl WishRefusal {
-    pub(super) fn message(self, l10n: &Localizer) -> String {
+    pub(in crate::pages) fn message(self, l10n: &Localizer) -> String {
         match self {
             WishRefusal::CountsDiffer { seats, tickets } => {
                 l10n.tr_with("book-counts-differ", [("seats", seats.into()), ("tickets", tickets.into())])
@@ -84,7 +84,12 @@ fn deal(seats: &mut [DealtSeat], tariff: &str, tried: &mut BTreeSet<usize>) -> b
 }
 
 impl SessionOffer {
-    pub(super) fn new(setup: &VenueSetup, session: Session, plan: Arc<SeatingPlan>, map: &SeatMap) -> SessionOffer {
+    pub(in crate::pages) fn new(
+        setup: &VenueSetup,
+        session: Session,
+        plan: Arc<SeatingPlan>,
+        map: &SeatMap,
+    ) -> SessionOffer {
         let fits_one_order = |price: &&TicketPrice| price.least.is_none_or(|least| least as usize <= PUBLIC_SEATS_MAX);
         let mut prices = vec![Vec::new(); plan.zones.len()];
         for (index, zone) in plan.zones_in_use() {
@@ -101,7 +106,7 @@ impl SessionOffer {
     }
 
     /// Whether chosen seats are still free is decided when they are reserved.
-    pub(super) fn quote(&self, wish: &TicketWish) -> Result<SeatsQuote<'_>, WishRefusal> {
+    pub(in crate::pages) fn quote(&self, wish: &TicketWish) -> Result<SeatsQuote<'_>, WishRefusal> {
         let tickets = wish.tariffs.iter().map(|(_, count)| *count).fold(0, usize::saturating_add);
         if !(1..=PUBLIC_SEATS_MAX).contains(&tickets.max(wish.seats.len())) {
             return Err(WishRefusal::Rule(TicketError::SeatCount(PUBLIC_SEATS_MAX as u32)));

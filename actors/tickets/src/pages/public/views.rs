@@ -1,78 +1,61 @@
 //! The parts of the customers' pages. They are drawn from plain data, so that any node can serve them.
 
 use askama::Template;
-use chrono::NaiveDateTime;
-use domain::country::Currency;
 use domain::money::Money;
 use serde::Serialize;
 use uuid::Uuid;
 use web::forms::{FormData, text};
 use web::http_error::HttpError;
-use web::texts::Localizer;
 
-use super::listing::weekday;
-use super::offer::{SeatsQuote, SessionOffer};
+use super::front::VenueFront;
+use super::offer::{SeatsQuote, SessionOffer, TicketWish};
 use crate::VenueTime;
-use crate::pages::picture::PlanTemplate;
+use crate::pages::picture::{PlanTemplate, SEATS, kept_drawing};
 use crate::plan::{PriceZone, Seat, SeatNo, SeatingPlan};
-use crate::programme::Programme;
+use crate::programme::{Programme, SessionId};
+use crate::seats::SeatState;
 use crate::setup::TicketPrice;
-use crate::ticket::Ticket;
+use crate::shop::billing::PurchaseBill;
+use crate::shop::posters::ShowPoster;
 use crate::venue::bookings::{Booking, PUBLIC_SEATS_MAX};
+use crate::wording::read_numbers;
 
 /// The input with a tariff's count is named by this and the tariff.
-pub(super) const COUNT_PREFIX: &str = "count.";
+const COUNT_PREFIX: &str = "count.";
 
-/// How the venue presents itself to one visitor.
-pub(super) struct VenueFront {
-    pub(super) l10n: Localizer,
-    pub(super) name: String,
-    pub(super) address: String,
-    pub(super) currency: Option<&'static Currency>,
-}
-
-impl VenueFront {
-    fn amount(&self, amount: &Money) -> String {
-        self.l10n.amount((*amount).into(), self.currency)
+/// Reads the inputs of [`SeatOrderTemplate`].
+pub(in crate::pages) fn read_wish(sent: &FormData) -> TicketWish {
+    let counted = sent.iter().filter_map(|(input, count)| {
+        let count = count.trim().parse().ok().filter(|count| *count > 0)?;
+        Some((input.strip_prefix(COUNT_PREFIX)?.to_owned(), count))
+    });
+    TicketWish {
+        seats: read_numbers(text(sent, SEATS)),
+        zone: text(sent, "zone").to_owned(),
+        tariffs: counted.collect(),
     }
-
-    fn when(&self, at: &NaiveDateTime) -> String {
-        format!("{} {}", weekday(&self.l10n, at.date()), self.l10n.moment(*at))
-    }
-
-    fn row_and_seats(&self, row: &str, seats: &str) -> String {
-        // A row such as "Table 3" says itself what it is.
-        if row.contains(' ') {
-            return format!("{row}: {seats}");
-        }
-        self.l10n.tr_with("book-row-seats", [("row", row.into()), ("seats", seats.into())])
-    }
-}
-
-#[derive(Template)]
-#[template(path = "public.html")]
-pub(super) struct PublicTemplate<'a> {
-    pub(super) front: &'a VenueFront,
-    pub(super) title: &'a str,
-    pub(super) refusal: Option<&'a HttpError>,
-    /// Each part is HTML.
-    pub(super) parts: &'a [String],
 }
 
 /// The seats and the tickets of one session.
 #[derive(Template)]
 #[template(path = "book/order.html")]
-pub(super) struct SeatOrderTemplate<'a> {
-    pub(super) front: &'a VenueFront,
-    pub(super) programme: &'a Programme,
-    pub(super) offer: &'a SessionOffer,
-    pub(super) picture: PlanTemplate<'a>,
-    /// The address of the session's page.
-    pub(super) here: &'a str,
-    pub(super) booking: Uuid,
+pub(in crate::pages) struct SeatOrderTemplate<'a> {
+    pub(in crate::pages) front: &'a VenueFront,
+    pub(in crate::pages) programme: &'a Programme,
+    pub(in crate::pages) offer: &'a SessionOffer,
+    pub(in crate::pages) id: SessionId,
+    /// Without it, the form makes a reservation.
+    pub(in crate::pages) sale: Option<OnlineSaleView<'a>>,
     /// What a refused form had.
-    pub(super) sent: &'a FormData,
-    pub(super) now: VenueTime,
+    pub(in crate::pages) sent: &'a FormData,
+    pub(in crate::pages) now: VenueTime,
+}
+
+pub(in crate::pages) struct OnlineSaleView<'a> {
+    pub(in crate::pages) poster: Option<&'a ShowPoster>,
+    /// It is empty unless a browser without scripts has asked for the total.
+    pub(in crate::pages) quote: SeatsQuoteView,
+    pub(in crate::pages) offers_waiting: bool,
 }
 
 struct OfferedZone<'a> {
@@ -92,6 +75,35 @@ struct TariffCounter<'a> {
 }
 
 impl SeatOrderTemplate<'_> {
+    fn here(&self) -> String {
+        format!("{}/{}", self.front.home, self.id)
+    }
+
+    /// A form that is sent twice is recognised by this.
+    fn form_id(&self) -> Uuid {
+        Uuid::from_u128(rand::random())
+    }
+
+    fn picture(&self) -> PlanTemplate<'_> {
+        PlanTemplate {
+            l10n: &self.front.l10n,
+            plan: &self.offer.plan,
+            live: Some((format!("{}/seats", self.here()), self.offer.map.clone())),
+            states: &[SeatState::Free],
+            is_for_manager: false,
+            prices: None,
+            chosen: if self.sent("suggested").is_empty() { self.sent(SEATS) } else { "" },
+        }
+    }
+
+    fn plan_html(&self) -> Result<String, HttpError> {
+        self.picture().around(&kept_drawing(&self.front.l10n, &self.offer.plan)?)
+    }
+
+    fn poster_url(&self) -> Option<&str> {
+        self.sale.as_ref()?.poster?.url.as_deref()
+    }
+
     fn sent(&self, name: &str) -> &str {
         text(self.sent, name)
     }
@@ -149,23 +161,39 @@ impl SeatOrderTemplate<'_> {
 }
 
 /// What `book.js` shows while the customer chooses.
-#[derive(Serialize)]
-pub(super) struct SeatsQuoteView {
+#[derive(Default, Serialize)]
+pub(in crate::pages) struct SeatsQuoteView {
     seats: Vec<SeatNo>,
     summary: String,
     note: String,
     lines: Vec<QuotedLine>,
     total: String,
+    /// Says why these seats cannot be billed as asked, as with a wrong promo code.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    refusal: String,
 }
 
 #[derive(Serialize)]
-struct QuotedLine {
-    text: String,
-    amount: String,
+pub(in crate::pages) struct QuotedLine {
+    pub(in crate::pages) text: String,
+    pub(in crate::pages) amount: String,
+}
+
+/// Lists what lies between the prices of the tickets and the total.
+pub(in crate::pages) fn bill_lines(front: &VenueFront, bill: &PurchaseBill) -> Vec<QuotedLine> {
+    let mut lines = Vec::new();
+    if bill.discount() != Money::ZERO {
+        let text = front.l10n.tr_with("buy-discount", [("name", bill.promotion_names().join(", ").into())]);
+        lines.push(QuotedLine { text, amount: front.amount(&-bill.discount()) });
+    }
+    if bill.added_tax() != Money::ZERO {
+        lines.push(QuotedLine { text: front.l10n.tr("buy-added-tax"), amount: front.amount(&bill.added_tax()) });
+    }
+    lines
 }
 
 impl SeatsQuoteView {
-    pub(super) fn new(front: &VenueFront, plan: &SeatingPlan, quote: &SeatsQuote) -> SeatsQuoteView {
+    pub(in crate::pages) fn new(front: &VenueFront, plan: &SeatingPlan, quote: &SeatsQuote) -> SeatsQuoteView {
         let seats: Vec<&Seat> = quote.seats.iter().filter_map(|seat| plan.seat(seat.number)).collect();
         let rows = seats.chunk_by(|a, b| a.section == b.section && a.row == b.row).map(|row| {
             if row[0].is_standing() {
@@ -188,28 +216,31 @@ impl SeatsQuoteView {
             note: if quote.is_split { front.l10n.tr("book-split") } else { String::new() },
             lines: prices.chunk_by(|a, b| a.tariff == b.tariff).map(line).collect(),
             total: sum(&prices),
+            refusal: String::new(),
         }
+    }
+
+    pub(in crate::pages) fn with_bill(mut self, front: &VenueFront, bill: &PurchaseBill) -> SeatsQuoteView {
+        self.lines.extend(bill_lines(front, bill));
+        SeatsQuoteView { total: front.amount(&bill.total()), ..self }
+    }
+
+    pub(in crate::pages) fn without_total(self, refusal: String) -> SeatsQuoteView {
+        SeatsQuoteView { total: String::new(), refusal, ..self }
     }
 }
 
 #[derive(Template)]
 #[template(path = "book/booking.html")]
-pub(super) struct SeatBookingTemplate<'a> {
-    pub(super) front: &'a VenueFront,
-    pub(super) booking: &'a Booking,
+pub(in crate::pages) struct SeatBookingTemplate<'a> {
+    pub(in crate::pages) front: &'a VenueFront,
+    pub(in crate::pages) booking: &'a Booking,
 }
 
 impl SeatBookingTemplate<'_> {
     fn terms(&self) -> String {
         let until = self.front.when(&self.booking.until);
         self.front.l10n.tr_with("book-done", [("name", self.booking.name.as_str().into()), ("time", until.into())])
-    }
-
-    fn place(&self, ticket: &Ticket) -> String {
-        if ticket.seat.is_empty() {
-            return ticket.section.clone();
-        }
-        format!("{} · {}", ticket.section, self.front.row_and_seats(&ticket.row, &ticket.seat))
     }
 
     fn total(&self) -> String {

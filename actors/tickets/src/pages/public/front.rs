@@ -1,0 +1,88 @@
+//! How a venue presents itself to one visitor: the frame of its pages, and its way to write times, seats and money.
+
+use actix_web::HttpResponse;
+use actix_web::http::StatusCode;
+use actix_web::http::header::{self, ContentType};
+use askama::Template;
+use chrono::NaiveDateTime;
+use domain::country::Currency;
+use domain::money::Money;
+use web::http_error::{HttpError, HttpResult};
+use web::texts::{Language, Localizer};
+
+use super::html;
+use crate::VenueTime;
+use crate::programme::{Programme, Session};
+use crate::ticket::Ticket;
+use crate::wording::weekday;
+
+pub(in crate::pages) struct VenueFront {
+    pub(in crate::pages) l10n: Localizer,
+    pub(in crate::pages) name: String,
+    pub(in crate::pages) address: String,
+    pub(in crate::pages) currency: Option<&'static Currency>,
+    /// The path of the programme, below which the sessions lie.
+    pub(in crate::pages) home: String,
+    /// Without it, seats are only reserved.
+    pub(in crate::pages) shop: Option<ShopFrame>,
+}
+
+#[derive(Default)]
+pub(in crate::pages) struct ShopFrame {
+    /// The path below which the style sheets and scripts lie.
+    pub(in crate::pages) assets: &'static str,
+    pub(in crate::pages) contact: String,
+    pub(in crate::pages) terms_url: String,
+    /// The path of the order that this browser placed last.
+    pub(in crate::pages) latest_order: Option<String>,
+}
+
+#[derive(Template)]
+#[template(path = "public.html")]
+struct PublicTemplate<'a> {
+    front: &'a VenueFront,
+    title: &'a str,
+    refusal: Option<&'a HttpError>,
+    parts: &'a [String],
+}
+
+impl VenueFront {
+    /// Each part is HTML.
+    pub(in crate::pages) fn render(&self, title: &str, refusal: Option<&HttpError>, parts: &[String]) -> HttpResult {
+        let page = html(&PublicTemplate { front: self, title, refusal, parts })?;
+        let mut answer = HttpResponse::build(refusal.map_or(StatusCode::OK, HttpError::status));
+        Ok(answer.insert_header(ContentType::html()).insert_header((header::CACHE_CONTROL, "no-store")).body(page))
+    }
+
+    pub(in crate::pages) fn assets(&self) -> &str {
+        self.shop.as_ref().map_or("/tickets", |shop| shop.assets)
+    }
+
+    /// Reservations end before sales do, since they must still be paid for at the box office.
+    pub(super) fn offers(&self, programme: &Programme, session: &Session, now: VenueTime) -> bool {
+        session.is_on_sale(now) && (self.shop.is_some() || now.naive_local() < programme.setup.released(session.starts))
+    }
+
+    pub(in crate::pages) fn amount(&self, amount: &Money) -> String {
+        self.l10n.amount((*amount).into(), self.currency)
+    }
+
+    pub(in crate::pages) fn when(&self, at: &NaiveDateTime) -> String {
+        format!("{} {}", weekday(&self.l10n, at.date()), self.l10n.moment(*at))
+    }
+
+    pub(in crate::pages) fn place(&self, ticket: &Ticket) -> String {
+        if ticket.seat.is_empty() {
+            return ticket.section.clone();
+        }
+        format!("{} · {}", ticket.section, self.row_and_seats(&ticket.row, &ticket.seat))
+    }
+
+    pub(super) fn row_and_seats(&self, row: &str, seats: &str) -> String {
+        // A row such as "Table 3" says itself what it is.
+        if row.contains(' ') {
+            return format!("{row}: {seats}");
+        }
+        self.l10n.tr_with("book-row-seats", [("row", row.into()), ("seats", seats.into())])
+    }
+}
