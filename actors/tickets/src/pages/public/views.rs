@@ -58,18 +58,18 @@ pub(in crate::pages) struct OnlineSaleView<'a> {
     pub(in crate::pages) offers_waiting: bool,
 }
 
-struct OfferedZone<'a> {
-    zone: &'a PriceZone,
+pub(in crate::pages) struct OfferedZone<'a> {
+    pub(in crate::pages) zone: &'a PriceZone,
     usual_price: Money,
-    is_chosen: bool,
+    pub(in crate::pages) is_chosen: bool,
 }
 
-struct TariffCounter<'a> {
-    name: &'a str,
-    input: String,
-    count: usize,
-    max: usize,
-    details: String,
+pub(in crate::pages) struct TariffCounter<'a> {
+    pub(in crate::pages) name: &'a str,
+    pub(in crate::pages) input: String,
+    pub(in crate::pages) count: usize,
+    pub(in crate::pages) max: usize,
+    pub(in crate::pages) details: String,
     /// The indexes of the zones that have this tariff, with commas between them.
     zones: String,
 }
@@ -117,7 +117,7 @@ impl SeatOrderTemplate<'_> {
         self.front.l10n.tr_with("book-help", [("time", self.front.when(&until).into())])
     }
 
-    fn zones(&self) -> Vec<OfferedZone<'_>> {
+    pub(in crate::pages) fn zones(&self) -> Vec<OfferedZone<'_>> {
         let zones = self.offer.plan.zones.iter().zip(&self.offer.prices);
         let offered = zones.filter_map(|(zone, prices)| {
             Some(OfferedZone { zone, usual_price: prices.first()?.price, is_chosen: self.sent("zone") == zone.name })
@@ -125,7 +125,7 @@ impl SeatOrderTemplate<'_> {
         offered.collect()
     }
 
-    fn counters(&self) -> Vec<TariffCounter<'_>> {
+    pub(in crate::pages) fn counters(&self) -> Vec<TariffCounter<'_>> {
         let mut counters: Vec<TariffCounter> = Vec::new();
         for price in self.offer.prices.iter().flatten() {
             if counters.iter().any(|counter| counter.name == price.tariff) {

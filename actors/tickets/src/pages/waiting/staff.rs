@@ -139,7 +139,7 @@ async fn line_section(page: &StaffPage, query: &LineQuery) -> Result<Section, Ht
 
     let table = guest_table(page, &guests, &offers);
     let section = Section::new(schedule::title(l10n, session));
-    let mut section = section.table_of(l10n, &table, &l10n.tr("waiting-nobody"), guests.len(), |_| None);
+    let mut section = section.table_of(l10n, &table, guests.len(), &l10n.tr("waiting-nobody"), |_| None);
     if page.may(ServeOnlineBuyers) {
         let picks = guests.iter().map(|guest| guest.outcome(&offers).is_open().then(|| guest.id.to_string()));
         section.table = section.table.map(|table| table.with_picks(picks));
