@@ -262,7 +262,8 @@ pub struct PurchaseProgress {
     /// The provider is not asked before this.
     pub(super) provider_ms: i64,
     pub(super) provider_failures: u32,
-    pub(super) has_refund_news: bool,
+    pub(super) refund_notices: u32,
+    pub(super) refund_notices_read: u32,
     pub(super) holds_promotions: bool,
     pub(super) letters: Vec<PurchaseLetter>,
     pub(super) letters_sent: u32,

@@ -76,7 +76,11 @@ pub enum PurchaseEvent {
     Expired,
     Abandoned,
     RefundAsked(RefundWish),
-    RefundsListed(Vec<ProviderRefund>),
+    /// The list was fetched after this many notices. A later one makes the shop fetch it again.
+    RefundsListed {
+        listed: Vec<ProviderRefund>,
+        notices: u32,
+    },
     RefundDeclined {
         receipt: ReceiptId,
         reason: String,
@@ -329,12 +333,12 @@ impl ShopState {
             }
             PurchaseEvent::Expired | PurchaseEvent::Abandoned => {}
             PurchaseEvent::RefundAsked(wish) => purchase.ask_refund(wish, now)?,
-            PurchaseEvent::RefundsListed(listed) => purchase.take_refunds(&listed, now),
-            PurchaseEvent::RefundDeclined { receipt, reason } => purchase.fail_refund(receipt, reason),
-            PurchaseEvent::RefundsChanged => {
-                purchase.progress.has_refund_news = true;
-                purchase.progress.provider_ms = 0;
+            PurchaseEvent::RefundsListed { listed, notices } => {
+                purchase.take_refunds(&listed, now);
+                purchase.progress.refund_notices_read = notices;
             }
+            PurchaseEvent::RefundDeclined { receipt, reason } => purchase.fail_refund(receipt, reason),
+            PurchaseEvent::RefundsChanged => purchase.progress.refund_notices += 1,
             PurchaseEvent::ProviderFailed(reason) => purchase.provider_failed(reason, now),
             PurchaseEvent::PromotionsReleased => purchase.progress.holds_promotions = false,
             PurchaseEvent::LetterDone { number, failure } => {

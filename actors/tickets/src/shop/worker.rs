@@ -104,12 +104,13 @@ impl TicketShop {
 
     /// The provider's list comes first, because it forgets idempotency keys after a day (I-T18).
     async fn pay_refund(&self, purchase: &Purchase) -> Result<Purchase, ShopError> {
+        let notices = purchase.progress.refund_notices;
         let Some(payment) = &purchase.payment else {
-            return self.apply(purchase, PurchaseEvent::RefundsListed(Vec::new())).await;
+            return self.apply(purchase, PurchaseEvent::RefundsListed { listed: Vec::new(), notices }).await;
         };
         let provider = self.provider().await?;
         let mut listed = provider.refunds(&payment.id).await?;
-        let compared = self.apply(purchase, PurchaseEvent::RefundsListed(listed.clone())).await?;
+        let compared = self.apply(purchase, PurchaseEvent::RefundsListed { listed: listed.clone(), notices }).await?;
         let Some(refund) = compared.granted_refund() else { return Ok(compared) };
         let receipt = refund.receipt;
         let was_compared = purchase.granted_refund().is_some_and(|before| before.receipt == receipt);
@@ -120,7 +121,7 @@ impl TicketShop {
         let event = match provider.refund(&payment.id, receipt.0, refund.amount - refund.paid_outside).await {
             Ok(made) => {
                 listed.push(made);
-                PurchaseEvent::RefundsListed(listed)
+                PurchaseEvent::RefundsListed { listed, notices }
             }
             Err(error @ ProviderError::Unavailable(_)) => return Err(error.into()),
             Err(refusal) => PurchaseEvent::RefundDeclined { receipt, reason: refusal.to_string() },

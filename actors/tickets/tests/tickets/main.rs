@@ -7,6 +7,7 @@ mod gates;
 mod halls;
 mod invariants;
 mod museums;
+mod online;
 mod pages;
 mod plans;
 mod refunds;

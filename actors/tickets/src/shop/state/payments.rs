@@ -153,8 +153,12 @@ impl ShopState {
 }
 
 impl Purchase {
+    fn has_refund_news(&self) -> bool {
+        self.progress.refund_notices > self.progress.refund_notices_read
+    }
+
     pub(in crate::shop) fn needs_provider(&self) -> bool {
-        self.checkout_phase != CheckoutPhase::Closed || self.granted_refund().is_some() || self.progress.has_refund_news
+        self.checkout_phase != CheckoutPhase::Closed || self.granted_refund().is_some() || self.has_refund_news()
     }
 
     pub(in crate::shop) fn must_release_promotions(&self) -> bool {
@@ -164,7 +168,8 @@ impl Purchase {
     /// Returns when the shop must next act on it by itself, apart from mail.
     pub(in crate::shop) fn due_ms(&self) -> Option<i64> {
         let expiry = self.is_open().then_some(self.expires_ms);
-        let provider = self.needs_provider().then_some(self.progress.provider_ms);
+        let is_urgent = self.has_refund_news() && self.progress.provider_failures == 0;
+        let provider = self.needs_provider().then_some(if is_urgent { 0 } else { self.progress.provider_ms });
         let release = self.must_release_promotions().then_some(0);
         [expiry, provider, release].into_iter().flatten().min()
     }
@@ -186,7 +191,7 @@ impl Purchase {
         }
         if failures >= FAILURES_MAX {
             self.checkout_phase = CheckoutPhase::Closed;
-            self.progress.has_refund_news = false;
+            self.progress.refund_notices_read = self.progress.refund_notices;
             if let Some(refund) = self.granted_refund() {
                 self.fail_refund(refund.receipt, reason);
             }

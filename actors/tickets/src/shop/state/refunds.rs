@@ -153,7 +153,6 @@ impl Purchase {
         let outside: Money = outside.map(|known| known.amount).sum();
         let has_grown = outside > self.refunded_outside;
         self.refunded_outside = outside;
-        self.progress.has_refund_news = false;
 
         let credit = self.unused_outside();
         match self.refunds.last_mut().filter(|refund| refund.status == RefundStatus::Granted) {

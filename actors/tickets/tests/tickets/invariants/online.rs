@@ -198,7 +198,7 @@ impl OnlineWorld {
                     *self.seen.entry("refunds").or_default() += 1;
                 }
             }
-            let event = PurchaseEvent::RefundsListed(listed.clone());
+            let event = PurchaseEvent::RefundsListed { listed: listed.clone(), notices: 0 };
             if !self.world.is_unlucky() {
                 self.apply(purchase.id, event);
             }

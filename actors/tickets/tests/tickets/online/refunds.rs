@@ -1,0 +1,68 @@
+//! Money goes back once, and buyers hear of what happens to their session.
+
+use devices::checkout::ProviderRefundState;
+use emulators::stripe::checkout::RefundMode;
+use sandbox::visitor::Visitor;
+
+use super::*;
+use crate::schedule::post;
+
+#[test]
+fn buyers_are_told_of_a_move_and_a_cancelled_session_stays_owed_until_the_provider_has_paid() {
+    in_system(async {
+        let online = OnlineHouse::open(0, 1).await;
+        let admin = Visitor::admin_of(&online.chain, &online.store).await;
+        online.on_sale(RED, 120).await;
+        let purchase = buy(&online, 2).await;
+        online.mailbox.wait(BUYER, 1).await;
+        post(&admin, "/tickets/calendar", "do=change&sessions=1&minutes=75").await.unwrap();
+        online.mailbox.wait(BUYER, 2).await;
+        assert!(online.mailbox.to(BUYER)[1].text.contains("15:15"));
+
+        let paying = order(&online, 1).await;
+        online.stripe.set_refunds(RefundMode::Pend);
+        post(&admin, "/tickets/calendar", "do=cancel&sessions=1").await.unwrap();
+        until("the provider is asked", async || charge(&online, purchase.id).refunds.pop()).await;
+        let owed = async || online.venue(|venue, _| venue.owed_tickets().count()).await;
+        assert_eq!(owed().await, 2);
+        online.stripe.settle_refunds(ProviderRefundState::Paid).await;
+        until("nothing is owed", async || (owed().await == 0).then_some(())).await;
+        await_whole_refund(&online, purchase.id).await;
+        online.mailbox.wait(BUYER, 4).await;
+
+        // This buyer was at the provider's page meanwhile, and the answers about the refund get lost.
+        online.stripe.set_refunds(RefundMode::Succeed);
+        online.stripe.set_fault(InjectedFault::NoAnswer);
+        online.stripe.pay(&paying.checkout_url).await.unwrap();
+        await_whole_refund(&online, paying.id).await;
+        until("the shop finds the refund", async || {
+            online.pass(1).await;
+            (owed().await == 0).then_some(())
+        })
+        .await;
+        assert_eq!(charge(&online, paying.id).refunds.len(), 1);
+        online.close().await;
+    });
+}
+
+#[test]
+fn a_refund_at_the_providers_pages_voids_the_tickets_or_is_shown_and_is_not_paid_again() {
+    in_system(async {
+        let online = OnlineHouse::open(0, 1).await;
+        online.on_sale(RED, 40).await;
+        let purchase = buy(&online, 2).await;
+        let EmulatedCharge { payment, amount, .. } = charge(&online, purchase.id);
+        let part = money("50");
+        online.stripe.refund_at_dashboard(&payment, part).await.unwrap();
+        let trouble = Some(PurchaseTrouble::RefundedOutside(part));
+        online.purchase_when(purchase.id, "it is shown", |purchase| purchase.trouble == trouble).await;
+        await_count(&online, SeatState::Sold, 2).await;
+
+        online.stripe.refund_at_dashboard(&payment, amount - part).await.unwrap();
+        await_count(&online, SeatState::Sold, 0).await;
+        assert_eq!(enter(&online, &purchase, 0).await, GateVerdict::Refunded);
+        assert_eq!(charge(&online, purchase.id).refunds.len(), 2);
+        assert_eq!(online.purchase(purchase.id).await.trouble, None);
+        online.close().await;
+    });
+}
