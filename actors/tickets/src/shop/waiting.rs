@@ -15,7 +15,6 @@ use program::recovery::RedoOutcome;
 use sea_orm::{DatabaseTransaction, DbErr};
 use serde::de::IgnoredAny;
 use serde_json::{Value, json};
-use uuid::Uuid;
 use web::http_error::HttpError;
 use web::texts::Localizer;
 

@@ -1,5 +1,6 @@
 //! OpenShow through real nodes, databases, links and emulated devices.
 
+mod agents;
 mod chain;
 mod evening;
 mod exchanges;
@@ -16,3 +17,4 @@ mod restores;
 mod sales;
 mod schedule;
 mod touch;
+mod waiting;

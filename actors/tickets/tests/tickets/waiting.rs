@@ -108,7 +108,7 @@ fn joining_has_limits_and_the_staff_take_a_guest_off_the_list() {
             ("no address", "count.Adult", "1", "address"),
             ("boris", "count.Adult", "0", "from 1 to 10"),
             ("boris", "count.Adult", "18446744073709551615", "from 1 to 10"),
-            ("boris", "count.Adult", "7", "free seats"),
+            ("boris", "count.Adult", "7", "not enough free places"),
             ("boris", "count.King", "1", "has no price"),
         ] {
             let answer = try_joining(&house, name, &[(field, count)]).await;

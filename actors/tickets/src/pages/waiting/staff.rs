@@ -27,8 +27,7 @@ use crate::shop::waiting::stored::{self, WaitingLineSize};
 const PATH: &str = "/online-sales/waiting";
 const REMOVAL: &str = "/online-sales/waiting/remove";
 
-/// Its route has checked the right.
-type StaffPage = Page<(), TicketShop>;
+type StaffPage = Page<ViewOnlineSales, TicketShop>;
 
 pub(super) fn routes() -> [GuardedRoute; 3] {
     [
