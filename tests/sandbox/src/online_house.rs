@@ -21,6 +21,7 @@ use tickets::programme::SessionId;
 use tickets::shop::mirror::MirrorPart;
 use tickets::shop::purchase::Purchase;
 use uuid::Uuid;
+use web::rights::{Role, StoreScope};
 
 pub use self::buyer::{BuyerAnswer, OnlineBuyer, PlacedOrder};
 pub use self::restores::ServerBackup;
@@ -141,6 +142,13 @@ impl OnlineHouse {
 
     pub fn office_database(&self) -> &Database {
         self.chain.hq().expect("it runs").database()
+    }
+
+    /// Signs in a new user of the head office who is bound to one store, and is named after the role.
+    pub async fn user(&self, role: Role, store: &str) -> Visitor {
+        let stores = StoreScope(vec![crate::management::store(store)]);
+        access::sign_in::put_for(self.office_database(), role.as_str(), role, &stores, PASSWORD).await.expect("a user");
+        Visitor::sign_in(&self.at, role.as_str(), PASSWORD).await.expect("a session")
     }
 
     pub fn buyer(&self, email: &str) -> OnlineBuyer {

@@ -21,6 +21,7 @@ use crate::setup::{Show, ShowId, VenueSetup};
 pub(crate) const PICTURE_PATH: &str = "/shop/posters/picture";
 /// In Base64 such a picture still fits an action of the trail, so that a restore brings it back.
 pub(crate) const PICTURE_BYTES_MAX: usize = 180_000;
+const KEYS_AT_ONCE_MAX: usize = 1_000;
 const REDO_KIND: &str = "shop_poster";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -31,24 +32,31 @@ pub(crate) struct ShowPoster {
 }
 
 /// A show that can have a poster.
+#[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct PosterSubject {
     /// It is empty for a show of the chain's programme, which has one poster for all venues.
     pub(crate) store: String,
     pub(crate) id: ShowId,
     pub(crate) title: String,
+    /// A venue may have given the show a poster before the chain took it over. That counts until the chain has its own.
+    pub(crate) venue_keys: Vec<String>,
 }
 
 impl PosterSubject {
     pub(crate) fn of(store: &str, setup: &VenueSetup, show: &Show) -> PosterSubject {
         let title = show.name.clone();
         match setup.from_office.shows.get(&show.name) {
-            Some(id) => PosterSubject { store: String::new(), id: *id, title },
-            None => PosterSubject { store: store.to_owned(), id: show.id, title },
+            Some(id) => PosterSubject { store: String::new(), id: *id, title, venue_keys: vec![key(store, show.id)] },
+            None => PosterSubject { store: store.to_owned(), id: show.id, title, venue_keys: Vec::new() },
         }
     }
 
     pub(crate) fn key(&self) -> String {
         key(&self.store, self.id)
+    }
+
+    fn all_keys(&self) -> impl Iterator<Item = String> {
+        [self.key()].into_iter().chain(self.venue_keys.clone())
     }
 }
 
@@ -65,7 +73,7 @@ pub(crate) enum PosterEdit {
 
 #[derive(Serialize, Deserialize)]
 struct PosterRedo {
-    key: String,
+    subject: PosterSubject,
     edit: PosterEdit,
 }
 
@@ -80,32 +88,47 @@ struct PosterRow {
 pub(crate) fn register(context: &NodeContext) {
     let database = context.database.clone();
     context.restore_steps.redo(REDO_KIND, async move |redo: PosterRedo| {
-        write(&database.writer, &redo.key, &redo.edit).await?;
+        inherit(&database.writer, &redo.subject).await?;
+        write(&database.writer, &redo.subject.key(), &redo.edit).await?;
         Ok(RedoOutcome::Done)
     });
 }
 
-/// Returns the posters by their keys.
-pub(crate) async fn read(db: &dyn Executor, keys: &[String]) -> Result<BTreeMap<String, ShowPoster>, DbErr> {
-    let mut filter = SqlFilter::default();
-    filter.among("name", Some(keys.iter().map(String::as_str).collect()));
-    let select = format!("SELECT name, version, description FROM ticket_poster WHERE {}", filter.sql);
-    let rows: Vec<PosterRow> = db::sql(select, filter.values).fetch_rows(db).await?;
-    let poster = |PosterRow { name, version, description }| {
+/// Returns a poster for each subject, in their order.
+pub(crate) async fn read(db: &dyn Executor, subjects: &[PosterSubject]) -> Result<Vec<ShowPoster>, DbErr> {
+    let mut rows = BTreeMap::new();
+    for keys in Vec::from_iter(subjects.iter().flat_map(PosterSubject::all_keys)).chunks(KEYS_AT_ONCE_MAX) {
+        let mut filter = SqlFilter::default();
+        filter.among("name", Some(keys.iter().map(String::as_str).collect()));
+        let select = format!("SELECT name, version, description FROM ticket_poster WHERE {}", filter.sql);
+        let found: Vec<PosterRow> = db::sql(select, filter.values).fetch_rows(db).await?;
+        rows.extend(found.into_iter().map(|row| (row.name.clone(), row)));
+    }
+    let poster = |subject: &PosterSubject| {
+        let PosterRow { name, version, description } = subject.all_keys().find_map(|key| rows.get(&key))?;
         let address = || with_query(PICTURE_PATH, [("show", name.as_str()), ("version", &version.to_string())]);
-        let url = (version != 0).then(address);
-        (name, ShowPoster { url, description })
+        Some(ShowPoster { url: (*version != 0).then(address), description: description.clone() })
     };
-    Ok(rows.into_iter().map(poster).collect())
+    Ok(subjects.iter().map(|subject| poster(subject).unwrap_or_default()).collect())
 }
 
-pub(crate) async fn read_one(db: &dyn Executor, key: &str) -> Result<ShowPoster, DbErr> {
-    Ok(read(db, &[key.to_owned()]).await?.remove(key).unwrap_or_default())
+pub(crate) async fn read_one(db: &dyn Executor, subject: &PosterSubject) -> Result<ShowPoster, DbErr> {
+    Ok(read(db, std::slice::from_ref(subject)).await?.pop().unwrap_or_default())
 }
 
 pub(crate) async fn picture(db: &dyn Executor, key: &str, version: i64) -> Result<Option<Vec<u8>>, DbErr> {
     let select = "SELECT picture FROM ticket_poster WHERE name = $1 AND version = $2 AND version <> 0";
     db::sql(select, [key.into(), version.into()]).fetch_value(db).await
+}
+
+/// The chain's poster begins as a copy of the venue's, so that a new description does not take the picture away.
+async fn inherit(db: &dyn Executor, subject: &PosterSubject) -> Result<(), DbErr> {
+    let copy = "INSERT INTO ticket_poster SELECT $1, version, description, content_type, picture FROM ticket_poster \
+                WHERE name = $2 ON CONFLICT (name) DO NOTHING";
+    for venue_key in &subject.venue_keys {
+        db::sql(copy, [subject.key().into(), venue_key.into()]).execute(db).await?;
+    }
+    Ok(())
 }
 
 async fn write(db: &dyn Executor, key: &str, edit: &PosterEdit) -> Result<(), DbErr> {
@@ -123,32 +146,34 @@ async fn write(db: &dyn Executor, key: &str, edit: &PosterEdit) -> Result<(), Db
 }
 
 impl TicketShop {
-    /// Returns the posters by the venue's own ids. A show that the chain has taken over keeps the venue's poster until
-    /// the chain gives it one.
+    /// Returns the posters by the venue's own ids.
     pub(crate) async fn posters(&self, store: &str) -> Result<BTreeMap<ShowId, ShowPoster>, ShopError> {
         let mirror = self.mirror(store).await?;
         let setup = &mirror.programme.setup;
-        let keys = |show: &Show| [PosterSubject::of(store, setup, show).key(), key(store, show.id)];
-        let mut found = read(&self.database.reader, &Vec::from_iter(setup.shows.iter().flat_map(keys))).await?;
-        let poster = |show: &Show| Some((show.id, keys(show).iter().find_map(|key| found.remove(key))?));
-        Ok(setup.shows.iter().filter_map(poster).collect())
+        let subjects = Vec::from_iter(setup.shows.iter().map(|show| PosterSubject::of(store, setup, show)));
+        let posters = read(&self.database.reader, &subjects).await?;
+        Ok(setup.shows.iter().map(|show| show.id).zip(posters).collect())
     }
 
     pub(crate) async fn edit_poster(&self, who: &str, subject: &PosterSubject, edit: PosterEdit) -> Result<(), DbErr> {
-        let key = subject.key();
         let transaction = self.database.begin().await?;
         let fields = async || {
-            let poster = read_one(&transaction, &key).await?;
+            let poster = read_one(&transaction, subject).await?;
             Ok::<_, DbErr>(
                 json!({ "name": subject.title, "poster_hash": poster.url, "description": poster.description }),
             )
         };
+        inherit(&transaction, subject).await?;
         let before = fields().await?;
-        write(&transaction, &key, &edit).await?;
+        write(&transaction, &subject.key(), &edit).await?;
         let change = LoggedChange::between(LOG_AREA, &subject.store, &before, &fields().await?);
 
         let part = if matches!(edit, PosterEdit::Picture(_)) { "picture" } else { "description" };
-        let redo = Redo::of_record(REDO_KIND, &format!("{key}/{part}"), &PosterRedo { key, edit });
+        let redo = Redo::of_record(
+            REDO_KIND,
+            &format!("{}/{part}", subject.key()),
+            &PosterRedo { subject: subject.clone(), edit },
+        );
         let change = LoggedChange { store: subject.store.clone(), ..change }.redone_by(redo);
         changes::write(&transaction, who, self.clock.now_ms(), [change]).await?;
         transaction.commit().await

@@ -16,5 +16,6 @@ mod reports;
 mod restores;
 mod sales;
 mod schedule;
+mod shop_office;
 mod touch;
 mod waiting;

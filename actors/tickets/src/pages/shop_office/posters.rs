@@ -60,17 +60,22 @@ fn address(path: &str, subject: &PosterSubject) -> String {
 
 /// Returns the shows of the chain and of the visitor's venues, by the keys of their posters.
 async fn subjects(page: &ShopOfficePage) -> Result<BTreeMap<String, PosterSubject>, HttpError> {
-    let mut all = Vec::new();
+    let mut all = BTreeMap::new();
+    if let Some(book) = page.site.app_state::<ProgrammeBook>() {
+        for show in book.programme().await.map_err(HttpError::internal)?.shows {
+            let subject = PosterSubject { store: String::new(), id: show.id, title: show.name, venue_keys: Vec::new() };
+            all.insert(subject.key(), subject);
+        }
+    }
     for store in own_venues(page).await? {
         let mirror = mirror_of(page, &store).await?;
         let setup = &mirror.programme.setup;
-        all.extend(setup.shows.iter().map(|show| PosterSubject::of(&store, setup, show)));
+        for subject in setup.shows.iter().map(|show| PosterSubject::of(&store, setup, show)) {
+            let known = all.entry(subject.key());
+            known.and_modify(|known| known.venue_keys.extend_from_slice(&subject.venue_keys)).or_insert(subject);
+        }
     }
-    if let Some(book) = page.site.app_state::<ProgrammeBook>() {
-        let shows = book.programme().await.map_err(HttpError::internal)?.shows;
-        all.extend(shows.into_iter().map(|show| PosterSubject { store: String::new(), id: show.id, title: show.name }));
-    }
-    Ok(all.into_iter().map(|subject| (subject.key(), subject)).collect())
+    Ok(all)
 }
 
 /// Somebody who is bound to stores cannot change a poster of the whole chain.
@@ -90,23 +95,22 @@ fn shortened(description: &str) -> String {
 pub(super) async fn list(page: ManagerPage) -> HttpResult {
     let page = page.erase_right();
     let l10n = &page.l10n;
-    let (keys, mut subjects): (Vec<_>, Vec<_>) = subjects(&page).await?.into_iter().unzip();
+    let mut subjects = Vec::from_iter(subjects(&page).await?.into_values());
     subjects.sort_by_cached_key(|subject| subject.title.to_lowercase());
-    let stored = posters::read(&page.database.reader, &keys).await.map_err(HttpError::internal)?;
-    let poster = |subject: &PosterSubject| stored.get(&subject.key()).cloned().unwrap_or_default();
+    let stored = posters::read(&page.database.reader, &subjects).await.map_err(HttpError::internal)?;
     let directory = page.site.directory();
-    let table = TableOf::new(l10n.tr("office-posters"), subjects)
-        .text(l10n.tr("column-show"), |subject| Cell {
-            picture: Some(poster(subject).url.unwrap_or_default()),
+    let table = TableOf::new(l10n.tr("office-posters"), subjects.iter().zip(stored))
+        .text(l10n.tr("column-show"), |(subject, poster)| Cell {
+            picture: Some(poster.url.clone().unwrap_or_default()),
             link: page.principal.stores.has(&subject.store).then(|| address(POSTER, subject)),
             ..Cell::text(&subject.title)
         })
-        .text(l10n.tr("column-store"), |subject| match subject.store.as_str() {
+        .text(l10n.tr("column-store"), |(subject, _)| match subject.store.as_str() {
             "" => l10n.tr("office-all-venues"),
             store => directory.store_name(store).to_owned(),
         })
-        .text(l10n.tr("office-field-description"), |subject| {
-            Cell::text(shortened(&poster(subject).description)).tone("wide")
+        .text(l10n.tr("office-field-description"), |(_, poster)| {
+            Cell::text(shortened(&poster.description)).tone("wide")
         })
         .or(l10n.tr("office-no-shows"));
     render(&page, POSTERS, PageLayout { sections: vec![Section::of(table)], ..PageLayout::default() })
@@ -132,7 +136,7 @@ impl PosterTemplate<'_> {
 pub(super) async fn page(page: ManagerPage, query: Query<Lenient<PosterQuery>>) -> HttpResult {
     let page = page.erase_right();
     let subject = own_subject(&page, &query.show).await?;
-    let poster = posters::read_one(&page.database.reader, &query.show).await.map_err(HttpError::internal)?;
+    let poster = posters::read_one(&page.database.reader, &subject).await.map_err(HttpError::internal)?;
     PosterTemplate { l10n: &page.l10n, subject: &subject, poster: &poster }.show(&page, done(&page.l10n, &query.done))
 }
 
@@ -144,7 +148,7 @@ pub(super) async fn save(
     let page = page.erase_right();
     let l10n = &page.l10n;
     let subject = own_subject(&page, &query.show).await?;
-    let poster = posters::read_one(&page.database.reader, &query.show).await.map_err(HttpError::internal)?;
+    let poster = posters::read_one(&page.database.reader, &subject).await.map_err(HttpError::internal)?;
     let editor = PosterTemplate { l10n, subject: &subject, poster: &poster };
     if let Some(flash) = editor.form().stale(l10n, &sent) {
         return editor.show(&page, flash);
