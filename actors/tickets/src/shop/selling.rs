@@ -6,6 +6,7 @@ use std::time::Duration;
 use devices::checkout::{
     CheckoutProvider, CheckoutState, HostedCheckout, NewCheckout, OnlinePayment, ProviderError, ProviderNotice,
 };
+use domain::ids::StoreId;
 use domain::money::Money;
 use domain::validation::is_plain;
 use domain::word::word_of;
@@ -168,7 +169,8 @@ impl TicketShop {
     }
 
     async fn open_checkout(&self, purchase: &Purchase, amount: Money) -> Result<HostedCheckout, ShopError> {
-        let formats = self.clock.directory().profile(&purchase.store.as_str().into()).formats();
+        let formats =
+            StoreId::new(&purchase.store).ok().and_then(|store| self.clock.directory().profile(&store).formats());
         let l10n = crate::localizer(purchase.buyer.language).with_formats(formats);
         let first = &purchase.tickets.first().ok_or(ShopRefusal::HoldEnded)?.ticket;
         let seats = purchase.tickets.iter().map(|bought| bought.ticket.seat_and_tariff());

@@ -31,7 +31,7 @@ fn without_its_trail_the_head_office_gets_sales_from_the_venue_and_other_payment
         let mut online = OnlineHouse::open(0, 0).await;
         online.on_sale(RED, 40).await;
         let backup = online.back_up_office().await;
-        let database = online.chain.hq().unwrap().database().clone();
+        let database = online.office_database();
         let sold = buy(&online, 2).await;
         let unheard = order(&online, 1).await;
         await_count(&online, SeatState::Sold, 2).await;
@@ -40,7 +40,7 @@ fn without_its_trail_the_head_office_gets_sales_from_the_venue_and_other_payment
         online.set_line(false).await;
         db::scratch::run(&database.writer, "DELETE FROM trail_action", []).await.unwrap();
         let kept = online.chain.store(&online.store).unwrap().database.clone();
-        db::scratch::run(&kept.writer, "DELETE FROM trail_copy", []).await.unwrap();
+        db::scratch::run(&kept.writer, "DELETE FROM trail_batch", []).await.unwrap();
 
         online.restore(&backup).await;
         online.set_line(true).await;
