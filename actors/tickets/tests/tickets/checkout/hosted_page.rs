@@ -28,7 +28,8 @@ fn a_phone_is_declined_goes_back_and_pays_with_one_tap() {
         };
         let provider = checkout::connect(&account, "EUR", SITE).unwrap();
         let shop = format!("http://{control}/");
-        let order = NewCheckout { success_url: format!("{shop}#paid"), cancel_url: format!("{shop}#left"), ..order("25.50") };
+        let order =
+            NewCheckout { success_url: format!("{shop}#paid"), cancel_url: format!("{shop}#left"), ..order("25.50") };
         let page = provider.open(&order).await.unwrap();
 
         let browser = Browser::open(folder.path()).await;

@@ -59,11 +59,14 @@ impl Relay {
     async fn serve(self, mut client: TcpStream) -> Option<()> {
         let mut server = TcpStream::connect(&self.server).await.ok()?;
         loop {
-            let asked = read_while(&mut client, |bytes| http::read_request(bytes, BODY_BYTES_MAX) == ParseProgress::Part);
+            let asked =
+                read_while(&mut client, |bytes| http::read_request(bytes, BODY_BYTES_MAX) == ParseProgress::Part);
             let asked = asked.await?;
             let answered = self.answer(&mut server, &asked).await?;
             let ParseProgress::Whole(request) = http::read_request(&asked, BODY_BYTES_MAX) else { return None };
-            let ParseProgress::Whole(response) = http::read_response(&answered, false, BODY_BYTES_MAX) else { return None };
+            let ParseProgress::Whole(response) = http::read_response(&answered, false, BODY_BYTES_MAX) else {
+                return None;
+            };
             self.traffic.lock().unwrap().exchanges.push(Exchange {
                 method: request.method.to_owned(),
                 path: request.path.to_owned(),
