@@ -162,6 +162,26 @@ async fn every_route_has_a_guard_and_a_refusal_names_the_right() {
     let by_table_code =
         ["GET /guest/guest.css", "GET /guest/S1/{code}", "POST /guest/S1/{code}", "GET /guest/S1/{code}/picture"];
     assert_eq!(for_guests, by_table_code);
+    let for_buyers = Vec::from_iter(open.extract_if(.., |route| route.contains(" /shop")));
+    let ticket_shop = [
+        "GET /shop/posters/picture",
+        "GET /shop/waiting/{id}",
+        "POST /shop/waiting/{id}",
+        "GET /shop/S1/{session}/waiting",
+        "POST /shop/S1/{session}/waiting",
+        "GET /shop",
+        "GET /shop/orders/{id}",
+        "POST /shop/orders/{id}",
+        "GET /shop/orders/{id}/tickets.pdf",
+        "GET /shop/S1",
+        "GET /shop/S1/{session}",
+        "POST /shop/S1/{session}",
+        "GET /shop/S1/{session}/seats",
+        "GET /shop/S1/{session}/quote",
+        "GET /shop/assets/{version}/sales",
+        "POST /shop/webhook",
+    ];
+    assert_eq!(for_buyers, ticket_shop);
     let descriptions =
         ["GET /SET-ERPIntegration/{service}", "GET /SET-ERPIntegration/SET/{service}", "GET /api/openapi.json"];
     assert_eq!(open[4..], descriptions, "only WSDL and OpenAPI");

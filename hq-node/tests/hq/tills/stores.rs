@@ -208,6 +208,21 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         GET /api/v1/business
         GET /saved-reports
         POST /saved-reports
+        GET /online-sales
+        GET /online-sales/orders/{store}/{number}
+        POST /online-sales/orders/{store}/{number}
+        GET /online-sales/posters
+        GET /online-sales/poster
+        POST /online-sales/poster
+        POST /online-sales/poster/picture
+        GET /online-sales/venues
+        POST /online-sales/venues/{store}
+        GET /api/v1/online-sales/orders
+        GET /api/v1/online-sales/orders/{store}/{number}
+        POST /api/v1/online-sales/orders/{store}/{number}/refunds
+        GET /online-sales/waiting
+        GET /online-sales/waiting/remove
+        POST /online-sales/waiting/remove
         GET /nodes
         GET /live/nodes
         GET /nodes/node
