@@ -27,8 +27,6 @@ use crate::shop::waiting::stored::{self, WaitingLineSize};
 const PATH: &str = "/online-sales/waiting";
 const REMOVAL: &str = "/online-sales/waiting/remove";
 
-type StaffPage = Page<ViewOnlineSales, TicketShop>;
-
 pub(super) fn routes() -> [GuardedRoute; 3] {
     [
         get(PATH, Some(ViewOnlineSales), |route| route.to(page)).for_stores(),
@@ -53,14 +51,18 @@ impl LineQuery {
         self.session.unwrap_or_default()
     }
 
-    async fn guests(&self, page: &StaffPage) -> Result<Vec<WaitingGuest>, HttpError> {
+    async fn guests<R>(&self, page: &Page<R, TicketShop>) -> Result<Vec<WaitingGuest>, HttpError> {
         if !page.principal.stores.has(&self.store) {
             return Err(HttpError::other_stores(&page.principal));
         }
         stored::line(&page.database.reader, &self.store, self.session()).await.map_err(HttpError::internal)
     }
 
-    async fn picked_guests(&self, page: &StaffPage, picked: &PickedRows<'_>) -> Result<Vec<WaitingGuest>, HttpError> {
+    async fn picked_guests<R>(
+        &self,
+        page: &Page<R, TicketShop>,
+        picked: &PickedRows<'_>,
+    ) -> Result<Vec<WaitingGuest>, HttpError> {
         let mut guests = self.guests(page).await?;
         guests.retain(|guest| picked.0.contains(guest.id.to_string().as_str()));
         Ok(guests)
@@ -75,11 +77,11 @@ impl LineQuery {
     }
 }
 
-fn render(page: &StaffPage, section: Section) -> HttpResult {
+fn render<R>(page: &Page<R, TicketShop>, section: Section) -> HttpResult {
     shop_office::render(page, PATH, PageLayout { sections: vec![section], ..PageLayout::default() })
 }
 
-async fn page(page: StaffPage, query: Query<Lenient<LineQuery>>) -> HttpResult {
+async fn page(page: Page<ViewOnlineSales, TicketShop>, query: Query<Lenient<LineQuery>>) -> HttpResult {
     let section = if query.session.is_some() { line_section(&page, &query).await? } else { overview(&page).await? };
     render(&page, section)
 }
@@ -90,7 +92,7 @@ struct AwaitedSession<'a> {
     size: WaitingLineSize,
 }
 
-async fn overview(page: &StaffPage) -> Result<Section, HttpError> {
+async fn overview<R>(page: &Page<R, TicketShop>) -> Result<Section, HttpError> {
     let l10n = &page.l10n;
     let active = page.settings.current().await.map_err(HttpError::internal)?;
     let mut rows = Vec::new();
@@ -113,7 +115,7 @@ async fn overview(page: &StaffPage) -> Result<Section, HttpError> {
     Ok(section.table(l10n, &table.with_names(&page.site.directory()), &l10n.tr("waiting-nobody"), link))
 }
 
-fn guest_table(page: &StaffPage, guests: &[WaitingGuest], offers: &[Purchase]) -> ReportTable {
+fn guest_table<R>(page: &Page<R, TicketShop>, guests: &[WaitingGuest], offers: &[Purchase]) -> ReportTable {
     let l10n = &page.l10n;
     ReportBuilder::new(guests)
         .text("customer", |guest| guest.buyer.email.clone())
@@ -129,7 +131,7 @@ fn guest_table(page: &StaffPage, guests: &[WaitingGuest], offers: &[Purchase]) -
         .table()
 }
 
-async fn line_section(page: &StaffPage, query: &LineQuery) -> Result<Section, HttpError> {
+async fn line_section<R>(page: &Page<R, TicketShop>, query: &LineQuery) -> Result<Section, HttpError> {
     let l10n = &page.l10n;
     let guests = query.guests(page).await?;
     let offers = page.offers_to(&guests).await.map_err(HttpError::internal)?;
@@ -147,7 +149,7 @@ async fn line_section(page: &StaffPage, query: &LineQuery) -> Result<Section, Ht
     Ok(section)
 }
 
-async fn confirm_removal(page: StaffPage, query: Query<Lenient<LineQuery>>) -> HttpResult {
+async fn confirm_removal(page: Page<ServeOnlineBuyers, TicketShop>, query: Query<Lenient<LineQuery>>) -> HttpResult {
     let l10n = &page.l10n;
     let picked = PickedRows::read(l10n, &query.pairs)?;
     let guests = query.picked_guests(&page, &picked).await?;
@@ -163,7 +165,7 @@ async fn confirm_removal(page: StaffPage, query: Query<Lenient<LineQuery>>) -> H
     render(&page, section.note(l10n.tr("waiting-remove-note")))
 }
 
-async fn remove(page: StaffPage, FormBody(form): FormBody<Lenient<LineQuery>>) -> HttpResult {
+async fn remove(page: Page<ServeOnlineBuyers, TicketShop>, FormBody(form): FormBody<Lenient<LineQuery>>) -> HttpResult {
     let l10n = &page.l10n;
     let mut guests = form.picked_guests(&page, &PickedRows::read(l10n, &form.pairs)?).await?;
     // Seats that come free must not be offered to those who are about to go.
