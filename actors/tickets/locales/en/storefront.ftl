@@ -37,6 +37,7 @@ buy-issued = Show these codes at the entrance.
 buy-mailed = A copy goes to { $email }.
 buy-over = This session is over.
 buy-moved = The session has changed, and your tickets are valid as shown below. It was: { $before }.
+buy-cancelled = We are sorry: the venue has had to cancel these tickets.
 buy-download = Download as PDF
 buy-ticket-replaced = This is a new code. The earlier one no longer admits.
 buy-ticket-blocked = This ticket is blocked. Please ask the box office.

@@ -17,5 +17,6 @@ mod restores;
 mod sales;
 mod schedule;
 mod shop_office;
+mod storefront;
 mod touch;
 mod waiting;

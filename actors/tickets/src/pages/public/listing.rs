@@ -11,6 +11,7 @@ use crate::ids::ShowId;
 use crate::programme::{Programme, Session, SessionId, business_day};
 use crate::setup::Show;
 use crate::shop::posters::ShowPoster;
+use crate::shop::waiting::line::takes_waiting_guests;
 use crate::wording::weekday;
 
 const DAYS_SHOWN: usize = 4;
@@ -33,6 +34,12 @@ pub(in crate::pages) enum SeatShortage {
     WaitingList,
     /// The venue may have places that the shop cannot sell now.
     VenueUnreachable,
+}
+
+impl SeatShortage {
+    pub(in crate::pages) fn lets_wait(self, session: &Session, now: VenueTime) -> bool {
+        self == SeatShortage::WaitingList && takes_waiting_guests(session, now)
+    }
 }
 
 #[derive(Template)]
@@ -138,7 +145,7 @@ impl ListingTemplate<'_> {
         let zones = self.programme.halls.get(&session.hall).map_or(&[][..], |hall| &hall.zones);
         let is_public = zones.iter().any(|zone| !self.programme.setup.public_tariffs(&session.scale, zone).is_empty());
         let is_offered = is_public && self.front.offers(self.programme, session, self.now);
-        let may_wait = is_offered && self.shown.shortage == SeatShortage::WaitingList;
+        let may_wait = is_offered && self.shown.shortage.lets_wait(session, self.now);
         let link = match free {
             0 => may_wait.then(|| format!("{}/{id}/waiting", self.front.home)),
             _ => is_offered.then(|| format!("{}/{id}#choose", self.front.home)),

@@ -37,7 +37,7 @@ use crate::venue::bookings::PUBLIC_SEATS_MAX;
 /// A page asks for the total after every tap, so one mistyped code counts several times.
 const FREE_CODE_GUESSES: u32 = 30;
 
-/// It counts the unknown promo codes of each network address.
+/// It counts the unknown promo codes of each network address at each site.
 static CODE_GUESSES: LazyLock<Throttle> = LazyLock::new(|| Throttle::allowing(FREE_CODE_GUESSES));
 
 #[derive(Deserialize)]
@@ -94,7 +94,7 @@ impl ShopWindow {
     fn shortage(&self) -> SeatShortage {
         if !self.mirror.is_reachable {
             SeatShortage::VenueUnreachable
-        } else if self.visit.venue().has_waiting_list {
+        } else if self.visit.venue().has_waiting_list && self.visit.shop.mailer.is_set_up() {
             SeatShortage::WaitingList
         } else {
             SeatShortage::SoldOut
@@ -114,12 +114,13 @@ impl ShopWindow {
         promo_code: &str,
         step: impl Future<Output = Result<T, ShopError>>,
     ) -> Result<T, HttpError> {
+        let guesser = format!("{} {}", self.visit.settings.settings.site_id, self.visit.network_address);
         if !promo_code.is_empty() {
-            CODE_GUESSES.check(&self.visit.network_address)?;
+            CODE_GUESSES.check(&guesser)?;
         }
         let outcome = step.await;
         if matches!(outcome, Err(ShopError::Bill(BillRefusal::UnknownCode))) {
-            CODE_GUESSES.attempt(&[&self.visit.network_address])?;
+            CODE_GUESSES.attempt(&[&guesser])?;
         }
         outcome.map_err(|error| self.visit.refusal(error))
     }
@@ -190,7 +191,7 @@ impl ShopWindow {
         let sale = OnlineSaleView {
             poster: programme.setup.show(&offer.session.show).and_then(|show| posters.get(&show.id)),
             quote: outcome.unwrap_or_default(),
-            offers_waiting: is_nearly_full && self.shortage() == SeatShortage::WaitingList,
+            offers_waiting: is_nearly_full && self.shortage().lets_wait(&offer.session, self.now),
         };
         let front = &self.visit.front;
         let order = SeatOrderTemplate { front, programme, id, offer: &offer, sent, sale: Some(sale), now: self.now };

@@ -155,7 +155,13 @@ impl PurchaseTemplate<'_> {
     }
 
     fn issued_notice(&self) -> Option<BuyerNotice> {
-        let valid = self.purchase.tickets.iter().find(|bought| bought.code().is_some())?;
+        let Some(valid) = self.purchase.tickets.iter().find(|bought| bought.code().is_some()) else {
+            // Once they are refunded, the tickets no longer say why.
+            let is_by_shop =
+                |refund: &PurchaseRefund| refund.wish.basis == RefundBasis::Full && refund.wish.by.is_empty();
+            let is_cancelled = self.purchase.refunds.iter().any(is_by_shop) && self.purchase.refunded_outside.is_zero();
+            return is_cancelled.then(|| BuyerNotice::Warning(self.tr("buy-cancelled")));
+        };
         let sold = &valid.ticket;
         let current = valid.current();
         if self.is_over() {
