@@ -10,6 +10,7 @@ mod visit;
 
 use actix_web::web::{Data, Payload};
 use actix_web::{HttpRequest, HttpResponse};
+use runtime::clock::Clock;
 use web::body::BodyFormat;
 use web::http_error::{HttpError, HttpResult};
 use web::routes::{GuardedRoute, get, post};
@@ -49,7 +50,7 @@ async fn webhook(shop: Data<TicketShop>, request: HttpRequest, body: Payload) ->
         let provider = active.provider.as_ref().ok_or_else(HttpError::no_such_page)?;
 
         let header = |name: &str| Some(request.headers().get(name)?.to_str().ok()?.to_owned());
-        let notice = provider.read_notice(&header, &body, shop.clock.now_ms());
+        let notice = provider.read_notice(&header, &body, Clock::system().now_ms());
         let notice = notice.map_err(|error| HttpError::bad_request(format!("The notice cannot be used: {error}.")))?;
         shop.take_notice(notice).await.map_err(|error| error.http_error(&crate::localizer(Language::En)))
     };
