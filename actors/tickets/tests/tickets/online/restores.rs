@@ -31,7 +31,7 @@ fn without_its_trail_the_head_office_gets_sales_from_the_venue_and_other_payment
         let mut online = OnlineHouse::open(0, 0).await;
         online.on_sale(RED, 40).await;
         let backup = online.back_up_office().await;
-        let database = online.office_database();
+        let database = online.office_database().clone();
         let sold = buy(&online, 2).await;
         let unheard = order(&online, 1).await;
         await_count(&online, SeatState::Sold, 2).await;
