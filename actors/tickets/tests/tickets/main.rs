@@ -2,6 +2,7 @@
 
 mod agents;
 mod chain;
+mod checkout;
 mod evening;
 mod exchanges;
 mod gates;
@@ -14,6 +15,7 @@ mod plans;
 mod refunds;
 mod reports;
 mod restores;
+mod rush;
 mod sales;
 mod schedule;
 mod shop_office;
