@@ -183,7 +183,7 @@ impl BoxOffice {
         let id = found.sold.ticket.grant.id;
         match choice {
             TicketChoice::Refund => match &found.refund {
-                Err(refusal @ (TicketError::SoldByAgent(_) | TicketError::SoldOnline)) => self.show_error(refusal),
+                Err(refusal @ TicketError::SoldByAgent(_)) => self.show_error(refusal),
                 _ => Some(BoxOfficeEffect::Refund(found)),
             },
             TicketChoice::Reprint => {

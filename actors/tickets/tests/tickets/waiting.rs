@@ -1,8 +1,11 @@
 //! The waiting list of the online shop.
 
+use sandbox::browser::Browser;
 use sandbox::house::*;
 use sandbox::online_house::{BuyerAnswer, OnlineHouse, PlacedOrder};
+use sandbox::touch::VIOLATIONS;
 use sandbox::{in_system, until};
+use serde_json::json;
 use tickets::plan::SeatNo;
 use tickets::seats::SeatMark;
 use tickets::seats::SeatState::{Free, Sold};
@@ -167,6 +170,58 @@ fn a_restore_brings_the_line_back_and_an_offer_that_is_made_again_stays_one() {
         shows(&house, &vera, "Seats are held for you").await;
         assert!(house.purchase(offer).await.is_open());
         assert_eq!(house.count(1, Free).await, 1);
+        house.close().await;
+    });
+}
+
+async fn assert_accessible(browser: &Browser, text: &str) {
+    browser.holds(&format!("document.readyState === 'complete' && document.body.innerText.includes('{text}')")).await;
+    for width in [390, 1280] {
+        let screen = json!({ "width": width, "height": 900, "deviceScaleFactor": 1, "mobile": false });
+        browser.devtools("Emulation.setDeviceMetricsOverride", screen).await;
+        println!("SHOT {}", browser.devtools("Page.captureScreenshot", json!({})).await["data"]);
+        assert_eq!(browser.value(VIOLATIONS).await, json!([]), "{text}");
+        assert_eq!(browser.value("document.documentElement.scrollWidth <= innerWidth").await, true, "{text}");
+    }
+}
+
+#[test]
+#[ignore = "needs Chromium, its driver, and AXE_SCRIPT, the path of axe.min.js"]
+fn the_pages_of_the_list_and_of_agents_work_in_a_browser() {
+    in_system(async {
+        let house = full_house().await;
+        let browser = Browser::open(house.folder.path()).await;
+        let axe = std::fs::read_to_string(std::env::var("AXE_SCRIPT").expect("AXE_SCRIPT is set")).unwrap();
+        browser.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": axe })).await;
+        browser.go(&format!("{}/shop/S1/1?language=ru", house.at)).await;
+        browser.click("a[href$='/waiting']").await;
+        assert_accessible(&browser, "Запись бесплатна").await;
+        browser.key_in("[name='count.Adult']", "2").await;
+        browser.key_in("[name=email]", "anna@example.com\n").await;
+        assert_accessible(&browser, "Ваш номер в очереди: 1").await;
+        browser.go(&format!("{}/shop/S1?language=en", house.at)).await;
+
+        let sign_in = async |page: String| {
+            browser.go(&page).await;
+            browser.key_in("[name=name]", "admin").await;
+            browser.key_in("[name=password]", &format!("{}\n", sandbox::visitor::PASSWORD)).await;
+        };
+        sign_in(format!("{}{STAFF}", house.at)).await;
+        assert_accessible(&browser, "The Long Tide").await;
+        browser.click("td a, tbody th a").await;
+        assert_accessible(&browser, "2 × Adult").await;
+        browser.click("[name=pick]").await;
+        browser.click("button[value=remove]").await;
+        assert_accessible(&browser, "They are not told").await;
+        browser.click("button[value=remove]").await;
+        browser.holds("document.body?.innerText.includes('Left the list') === true").await;
+
+        let venue = sandbox::visitor::Visitor::admin_of(&house.chain, &house.store).await;
+        sign_in(format!("{}/tickets/agents", venue.at)).await;
+        browser.holds("document.querySelector('button[value=add]') !== null").await;
+        browser.key_in("main [name=name]", "Tours\n").await;
+        assert_accessible(&browser, "not shown again").await;
+        browser.close().await;
         house.close().await;
     });
 }
