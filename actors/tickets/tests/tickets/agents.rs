@@ -120,7 +120,7 @@ fn a_reported_sale_admits_once_and_only_its_agent_takes_it_back() {
 #[test]
 fn a_return_keeps_the_fee_unless_the_session_is_cancelled_and_added_tax_is_counted() {
     in_system(async {
-        let mut house = House::open(0, 0).await;
+        let house = House::open(0, 0).await;
         house
             .change_setup(|setup| {
                 setup.shows.iter_mut().for_each(|show| show.vat = domain::vat::VatRate::percent(10));
