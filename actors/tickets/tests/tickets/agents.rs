@@ -25,15 +25,16 @@ struct AgentProgram {
 }
 
 impl AgentProgram {
-    async fn by_form(admin: &Visitor, form: &[(&str, &str)]) -> AgentProgram {
-        let page = admin.ask(Method::POST, PAGE).form(form).send().await.unwrap().text().await.unwrap();
+    async fn by_form(admin: &Visitor, form: String) -> AgentProgram {
+        let request = admin.ask(Method::POST, PAGE).header("content-type", "application/x-www-form-urlencoded");
+        let page = request.body(form).send().await.unwrap().text().await.unwrap();
         let is_token = |text: &&str| text.len() == 32 && text.chars().all(|digit| digit.is_ascii_hexdigit());
         AgentProgram { at: admin.at.clone(), token: page.split(['<', '>']).find(is_token).expect("a token").to_owned() }
     }
 
     /// It gets these seats of the first session.
     async fn with_quota(admin: &Visitor, name: &str, seats: &str) -> AgentProgram {
-        let agent = AgentProgram::by_form(admin, &[("do", "add"), ("name", name)]).await;
+        let agent = AgentProgram::by_form(admin, format!("do=add&name={name}")).await;
         post(admin, "/sessions/1", &format!("do=keep&always=on&seats={seats}&for=agent:{name}")).await.unwrap();
         agent
     }
@@ -157,7 +158,7 @@ fn a_token_ends_when_it_is_replaced_and_a_removed_agent_keeps_no_seats() {
         for form in ["do=add&name=tours", "do=add&name= ", "do=renew&agent=Nobody"] {
             post(&admin, PAGE, form).await.expect_err(form);
         }
-        let tours = AgentProgram::by_form(&admin, &[("do", "renew"), ("agent", "Tours")]).await;
+        let tours = AgentProgram::by_form(&admin, "do=renew&agent=Tours".to_owned()).await;
         assert!(!admin.page(PAGE).await.contains(&tours.token));
         assert_eq!(old.sell(FIRST, 1).await, Err(401));
         let wish = json!({ "id": SECOND, "session": 1, "name": "Vera", "count": 1 });
