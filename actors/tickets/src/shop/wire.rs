@@ -77,6 +77,8 @@ pub struct VenueShopReport {
     pub(crate) standings: BTreeMap<Uuid, Vec<TicketStanding>>,
     /// In each epoch the venue lists its holds once, in case the shop has forgotten one.
     pub(crate) holds: Vec<Uuid>,
+    /// The sessions of these holds were cancelled, so nobody should pay for them any more.
+    pub(crate) void_holds: Vec<Uuid>,
     /// An empty list means that the shop has got all copies.
     pub(crate) copies: Option<Vec<Purchase>>,
     pub(crate) allotment: Option<ShopAllotment>,
@@ -88,7 +90,10 @@ impl VenueShopReport {
     pub(super) fn purchase_ids(&self) -> Vec<Uuid> {
         let answered = self.answers.iter().map(|answer| answer.purchase);
         let copied = self.copies.iter().flatten().map(|copy| copy.id);
-        answered.chain(copied).chain(self.standings.keys().chain(&self.holds).copied()).collect()
+        answered
+            .chain(copied)
+            .chain(self.standings.keys().chain(&self.holds).chain(&self.void_holds).copied())
+            .collect()
     }
 }
 

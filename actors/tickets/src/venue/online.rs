@@ -106,6 +106,7 @@ impl Venue {
         if matches!(report.mirror.first(), Some(MirrorPart::Programme(_))) {
             return;
         }
+        report.void_holds = self.void_holds().take(HOLDS_AT_ONCE_MAX).collect();
         report.answers = fitting(epoch.answers.iter().cloned());
 
         // After a restore, neither seats nor tickets are known for sure until all machines have reported.

@@ -69,8 +69,15 @@ impl ShopLedger {
             purchase.take_standings(standings, now);
             purchase.progress.revision += 1;
         }
+        for id in report.void_holds.iter().copied() {
+            let Some(purchase) = self.purchases.get_mut(&id).filter(|purchase| purchase.is_open()) else { continue };
+            purchase.progress.provider_ms = 0;
+            purchase.progress.revision += 1;
+            state.end(purchase, PurchaseEnding::Expired, now);
+        }
         let is_over = |purchase: &Purchase| matches!(purchase.status, PurchaseStatus::Ended(_));
-        outcome.released = report.holds.into_iter().filter(|id| self.purchases.get(id).is_none_or(is_over)).collect();
+        let holds = report.holds.into_iter().chain(report.void_holds);
+        outcome.released = holds.filter(|id| self.purchases.get(id).is_none_or(is_over)).collect();
         Ok(outcome)
     }
 }

@@ -45,6 +45,12 @@ impl Venue {
         }
     }
 
+    pub(super) fn void_holds(&self) -> impl Iterator<Item = Uuid> {
+        let is_void =
+            |ticket: &Ticket| self.sessions.get(&ticket.grant.session).is_none_or(|session| session.is_cancelled);
+        self.online_holds.iter().filter(move |(_, hold)| hold.tickets.iter().any(is_void)).map(|(id, _)| *id)
+    }
+
     fn hold_anew(&mut self, purchase: &Purchase, now: VenueTime) -> Result<(), TicketError> {
         self.require_reports()?;
         let wish = &purchase.wish;

@@ -20,9 +20,12 @@ fn buyers_are_told_of_a_move_and_a_cancelled_session_stays_owed_until_the_provid
         assert!(online.mailbox.to(BUYER)[1].text.contains("15:15"));
 
         let paying = order(&online, 1).await;
+        online.stripe.pay_delayed(&paying.checkout_url).await.unwrap();
+        order(&online, 1).await;
         online.stripe.set_refunds(RefundMode::Pend);
         post(&admin, "/tickets/calendar", "do=cancel&sessions=1").await.unwrap();
         until("the provider is asked", async || charge(&online, purchase.id).refunds.pop()).await;
+        until("nobody can pay any more", async || online.stripe.open_checkouts().is_empty().then_some(())).await;
         let owed = async || online.venue(|venue, _| venue.owed_tickets().count()).await;
         assert_eq!(owed().await, 2);
         online.stripe.settle_refunds(ProviderRefundState::Paid).await;
@@ -30,14 +33,14 @@ fn buyers_are_told_of_a_move_and_a_cancelled_session_stays_owed_until_the_provid
         await_whole_refund(&online, purchase.id).await;
         online.mailbox.wait(BUYER, 4).await;
 
-        // This buyer was at the provider's page meanwhile, and the answers about the refund get lost.
+        // This buyer's money was on its way meanwhile, and the answers about the refund get lost.
         online.stripe.set_refunds(RefundMode::Succeed);
         online.stripe.set_fault(InjectedFault::NoAnswer);
-        online.stripe.pay(&paying.checkout_url).await.unwrap();
+        online.stripe.confirm_delayed(&paying.checkout_url).await.unwrap();
         await_whole_refund(&online, paying.id).await;
         until("the shop finds the refund", async || {
             online.pass(1).await;
-            (owed().await == 0).then_some(())
+            online.purchase(paying.id).await.granted_refund().is_none().then_some(())
         })
         .await;
         assert_eq!(charge(&online, paying.id).refunds.len(), 1);
