@@ -69,7 +69,7 @@ impl ShopLedger {
             purchase.take_standings(standings, now);
             purchase.progress.revision += 1;
         }
-        for id in report.void_holds.iter().copied() {
+        for &id in &report.void_holds {
             let Some(purchase) = self.purchases.get_mut(&id).filter(|purchase| purchase.is_open()) else { continue };
             purchase.progress.provider_ms = 0;
             purchase.progress.revision += 1;
