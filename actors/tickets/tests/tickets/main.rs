@@ -1,6 +1,7 @@
 //! OpenShow through real nodes, databases, links and emulated devices.
 
 mod agents;
+mod billing;
 mod chain;
 mod checkout;
 mod evening;
