@@ -64,7 +64,7 @@ async fn name_business(house: &House) {
     let business = Business {
         name: "Corner Cinema".to_owned(),
         country: "other".to_owned(),
-        currency: "RUB".to_owned(),
+        currency: "EUR".to_owned(),
         zone: "Europe/Moscow".parse().expect("a zone"),
         language: "en".to_owned(),
         product: Product::Show,
