@@ -470,3 +470,25 @@ fn an_allotment_that_was_under_way_during_a_sale_does_not_bring_the_seat_back() 
     world.sync(1);
     assert_eq!(world.counter(1).view().allotted[&SESSION], [1].into());
 }
+
+#[test]
+fn a_server_without_its_trail_takes_sales_refunds_and_resales_in_any_order() {
+    let mut world = World { fault_percent: 0, ..World::new(1) };
+    world.server.commit();
+    let backup = world.server.disk.clone();
+    for _ in 0..40 {
+        for till in TILLS {
+            (0..3).for_each(|_| world.cashier(till));
+            world.refund(till);
+            world.sync(till);
+        }
+    }
+    world.calm_down();
+    let sold_seats = Vec::from_iter(world.tickets.values().filter_map(|held| held.paper.ticket.place()));
+    assert!(BTreeSet::from_iter(&sold_seats).len() < sold_seats.len(), "no seat was sold again");
+
+    world.server.restore(backup, 1, world.now);
+    world.calm_down();
+    world.compare_with_server();
+    assert_eq!(world.server.state.owed_tickets().count(), 0);
+}

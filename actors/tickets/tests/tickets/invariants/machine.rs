@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use tickets::VenueTime;
+use tickets::venue::Venue;
 use tickets::writer::WriterState;
 
 pub(super) type Disk = BTreeMap<(&'static str, Vec<u8>), Vec<u8>>;
@@ -37,5 +38,15 @@ impl<S: WriterState> Machine<S> {
             }
         }
         self.state.loaded(now);
+    }
+}
+
+impl Machine<Venue> {
+    /// `count` grows with each restore, like the clock that a real one goes by.
+    pub(super) fn restore(&mut self, backup: Disk, count: u64, now: VenueTime) {
+        self.commit();
+        self.disk = backup;
+        self.restart(now);
+        self.state.restored(count << 32, now);
     }
 }

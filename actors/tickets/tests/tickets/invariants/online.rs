@@ -229,10 +229,7 @@ impl OnlineWorld {
         self.requests = None;
         let World { server, now, late, .. } = &mut self.world;
         late.clear();
-        server.commit();
-        server.disk = self.venue_backup.clone();
-        server.restart(*now);
-        server.state.restored(self.venue_restores << 32, *now);
+        server.restore(self.venue_backup.clone(), self.venue_restores, *now);
         for change in &server.trail {
             server.state.redo(serde_json::from_str(change).expect("a change"), *now);
         }
