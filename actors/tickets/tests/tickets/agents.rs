@@ -138,10 +138,9 @@ fn a_return_keeps_the_fee_unless_the_session_is_cancelled_and_added_tax_is_count
         assert_eq!(tours.take_back(FIRST, &[1]).await.unwrap()["refunded"], "33.00");
 
         post(&admin, "/sessions/1", "do=cancel").await.unwrap();
-        house.pass(30 * 24 * 60).await;
-        let admin = Visitor::admin_of(&house.chain, &house.store).await;
-        assert_eq!(of_tickets(&tours.read(FIRST).await.unwrap(), "state"), ["returned", "cancelled"]);
         assert!(admin.page("/tickets/owed").await.contains("Tours"));
+        house.pass(30 * 24 * 60).await;
+        assert_eq!(of_tickets(&tours.read(FIRST).await.unwrap(), "state"), ["returned", "cancelled"]);
         assert_eq!(tours.take_back(FIRST, &[1, 2]).await.unwrap()["refunded"], "143.00");
         assert_at_both(&house, "channel", &["channel,net,tax", "Tours,77.00,7.00"]).await;
         house.close().await;

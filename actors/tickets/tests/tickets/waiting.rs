@@ -174,6 +174,23 @@ fn a_restore_brings_the_line_back_and_an_offer_that_is_made_again_stays_one() {
     });
 }
 
+#[test]
+fn a_guest_whom_the_venue_refuses_holds_nobody_up_and_keeps_their_place() {
+    in_system(async {
+        let house = full_house().await;
+        let limited = tickets::setup::TariffRule { session_max: Some(1), ..Default::default() };
+        house.change_setup(|setup| setup.tariff_rules = [("Child".to_owned(), limited)].into()).await;
+        let anna = try_joining(&house, "anna", &[("count.Child", "2")]).await.location;
+        let boris = join(&house, "boris", "1").await;
+        release(&house, 0..3).await;
+        shows(&house, &boris, "Seats are held for you").await;
+        shows(&house, &anna, "number 1 in line").await;
+        house.change_setup(|setup| setup.tariff_rules.clear()).await;
+        offer_to(&house, "anna").await;
+        house.close().await;
+    });
+}
+
 async fn assert_accessible(browser: &Browser, text: &str) {
     browser.holds(&format!("document.readyState === 'complete' && document.body.innerText.includes('{text}')")).await;
     for width in [390, 1280] {
