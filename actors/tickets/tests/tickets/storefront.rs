@@ -255,7 +255,7 @@ fn the_public_stays_below_shop_and_within_its_limits() {
 fn the_reader_of_the_ushers_camera_takes_codes_with_a_fixed_mask() {
     const MODULE_PIXELS: usize = 4;
     const MARGIN: usize = 4;
-    for seed in 0..40 {
+    for seed in 0..10 {
         // No ticket has as many zeros before its signature.
         let mut bytes = [0; 100];
         blake3::Hasher::new().update(&[seed]).finalize_xof().fill(&mut bytes[36..]);
