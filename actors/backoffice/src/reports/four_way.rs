@@ -73,6 +73,13 @@ struct ShiftReceipt {
     receipt: Receipt,
 }
 
+impl ShiftReceipt {
+    /// The money of a correction went through the terminal on the day that it corrects, and that of an online order never did.
+    fn bypasses_terminal(&self) -> bool {
+        self.is_closed && (self.receipt.correction.is_some() || self.receipt.is_paid_online())
+    }
+}
+
 struct ShiftCounts {
     shift: shift::Model,
     totals: ShiftTotals,
@@ -98,6 +105,16 @@ impl ShiftCounts {
     fn paid_by(&self, kind: TenderKind) -> Money {
         let tenders = self.totals.tenders.iter().map(|total| (total.tender, total.sales - total.returns));
         tenders.chain(self.totals.tips.iter().copied()).filter(|(tender, _)| *tender == kind).map(|(_, sum)| sum).sum()
+    }
+
+    fn expected_at_terminal(&self, kind: TenderKind, receipts: &[ShiftReceipt]) -> Money {
+        let mut expected = self.paid_by(kind);
+        for ShiftReceipt { receipt, .. } in receipts.iter().filter(|row| row.bypasses_terminal()) {
+            let paid: Money =
+                receipt.tenders.iter().filter(|tender| tender.tender == kind).map(|tender| tender.amount).sum();
+            expected -= if receipt.kind == ReceiptKind::Sale { paid } else { -paid };
+        }
+        expected
     }
 
     fn terminals(&self) -> impl Iterator<Item = (TenderKind, Option<Money>)> {
@@ -157,7 +174,10 @@ impl ShiftCounts {
             let Some(amount) = reading else { continue };
             let earlier = previous.terminals.iter().find(|(other, _)| other == kind).and_then(|(_, sum)| *sum);
             let without_earlier = *amount - earlier.unwrap_or_default();
-            let journal = self.paid_by(*kind);
+            let mut journal = self.paid_by(*kind);
+            if without_earlier != *amount && without_earlier != journal {
+                journal = self.expected_at_terminal(*kind, &self.receipts(database).await?);
+            }
             if (without_earlier - journal).abs() < (*amount - journal).abs() {
                 *amount = without_earlier;
             }
@@ -185,16 +205,8 @@ impl ShiftCounts {
         reading: Money,
     ) -> Result<Option<Finding>, ReportError> {
         let mut receipts = self.receipts(database).await?;
-        // The money of a correction receipt went through the terminal on the day that it corrects, and that of an
-        // online order never did.
-        let mut expected = self.paid_by(kind);
-        for ShiftReceipt { receipt, .. } in receipts
-            .extract_if(.., |row| row.is_closed && (row.receipt.correction.is_some() || row.receipt.is_paid_online()))
-        {
-            let paid: Money =
-                receipt.tenders.iter().filter(|tender| tender.tender == kind).map(|tender| tender.amount).sum();
-            expected -= if receipt.kind == ReceiptKind::Sale { paid } else { -paid };
-        }
+        let expected = self.expected_at_terminal(kind, &receipts);
+        receipts.retain(|row| !row.bypasses_terminal());
         if reading == expected {
             return Ok(None);
         }

@@ -93,6 +93,8 @@ pub(crate) struct ReceiptJob {
     till: Option<TillId>,
     /// That till has said this of its last attempt.
     reason: Option<String>,
+    /// It may be open at that till, so it comes first.
+    is_in_doubt: bool,
     refusals: u8,
     rests_until: Option<VenueTime>,
 }
@@ -177,7 +179,15 @@ impl Venue {
         let queued_before = before.map(DueReceipt::all_of).unwrap_or_default();
         for receipt in DueReceipt::all_of(purchase) {
             if queued_before.iter().all(|known| known.uid != receipt.uid) {
-                let job = ReceiptJob { receipt, queued: now, till: None, reason: None, refusals: 0, rests_until: None };
+                let job = ReceiptJob {
+                    receipt,
+                    queued: now,
+                    till: None,
+                    reason: None,
+                    is_in_doubt: false,
+                    refusals: 0,
+                    rests_until: None,
+                };
                 self.receipt_jobs.or_insert(job.receipt.uid, || job);
             }
         }
@@ -202,7 +212,7 @@ impl Venue {
             job.till.or(named) == Some(till) && has_rested && !awaits_sale
         };
         let mut due: Vec<&ReceiptJob> = self.receipt_jobs.values().filter(is_due).collect();
-        due.sort_by_key(|job| (job.refusals, job.till.is_none(), job.queued));
+        due.sort_by_key(|job| (!job.is_in_doubt, job.refusals, job.till.is_none(), job.queued));
         let receipts = fitting(due.iter().take(BATCH_MAX).map(|job| job.receipt.clone()));
 
         for receipt in &receipts {
@@ -218,10 +228,12 @@ impl Venue {
         if self.receipt_jobs.get(&receipt).is_none_or(|job| job.till != Some(till)) {
             return;
         }
-        if self.online.till != Some(till) && !matches!(progress, ReceiptProgress::InDoubt(_)) {
+        let is_in_doubt = matches!(progress, ReceiptProgress::InDoubt(_));
+        if self.online.till != Some(till) && !is_in_doubt {
             return self.change_receipt_job(receipt, ReceiptJob::release);
         }
         self.change_receipt_job(receipt, |job| {
+            job.is_in_doubt = is_in_doubt;
             job.reason = progress.reason().map(|reason| reason.chars().take(REASON_CHARS_MAX).collect());
             if matches!(progress, ReceiptProgress::Refused(_)) {
                 job.refusals = job.refusals.saturating_add(1);
