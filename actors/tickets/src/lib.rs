@@ -23,6 +23,7 @@
 pub mod admission;
 pub mod best;
 pub mod chain;
+mod change_log;
 pub mod code;
 mod earlier_tills;
 mod ids;

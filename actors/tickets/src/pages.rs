@@ -28,7 +28,9 @@ mod waiting;
 use std::collections::BTreeSet;
 
 use actix_web::HttpResponse;
+use db::changes::LoggedChange;
 use domain::validation::ValidationError;
+use sea_orm::DbErr;
 use serde_json::Value;
 use web::forms::{self, Field, FieldKind, choice};
 use web::http_error::HttpError;
@@ -39,12 +41,13 @@ use web::routes::{GuardedRoute, get, post};
 use web::site::{Banner, Pages};
 use web::texts::{Localizer, Texts};
 
-use crate::VenueTime;
+use crate::chain::book::ProgrammeBook;
 use crate::reports::REPORTS;
 use crate::rights::{AdmitGuests, ManageTickets};
 use crate::ticket_error::TicketError;
 use crate::tree::TicketServer;
 use crate::venue::Venue;
+use crate::{VenueTime, change_log};
 
 type ManagerPage = Page<ManageTickets, TicketServer>;
 
@@ -147,15 +150,32 @@ impl TicketServer {
             _ => HttpError::against_rules(refused.message(l10n)),
         })
     }
+}
 
-    /// Runs a step that checks what the manager has entered.
-    async fn change<T: Send + 'static>(
-        &self,
-        l10n: &Localizer,
-        step: impl FnOnce(&mut Venue, VenueTime) -> Result<T, ValidationError> + Send + 'static,
-    ) -> Result<T, HttpError> {
-        self.run(l10n, |venue, now| Ok(step(venue, now))).await?.map_err(|invalid| validation_refusal(l10n, &invalid))
+/// A single venue shares its pages with the head office, and they show that one's log.
+async fn log_changes(page: &ManagerPage, changes: Vec<LoggedChange>) -> Result<(), DbErr> {
+    let database = page.site.app_state::<ProgrammeBook>().map_or(&page.settings, |office| &office.database);
+    let transaction = database.begin().await?;
+    db::changes::write(&transaction, &page.principal.name, page.clock.now_ms(), changes).await?;
+    transaction.commit().await
+}
+
+/// Runs a step that checks what the manager has entered, and logs what it has changed.
+async fn change_venue<T: Send + 'static>(
+    page: &ManagerPage,
+    step: impl FnOnce(&mut Venue, VenueTime) -> Result<T, ValidationError> + Send + 'static,
+) -> Result<T, HttpError> {
+    let done = page.run(&page.l10n, |venue, now| {
+        let before = change_log::venue_records(venue);
+        let result = step(venue, now);
+        Ok((result, change_log::between(&before, &change_log::venue_records(venue))))
+    });
+    let (result, changes) = done.await?;
+    // The log is in another database, and the change stands whether or not that can be written.
+    if let Err(error) = log_changes(page, changes).await {
+        tracing::error!(%error, "a change of the venue is missing from the log");
     }
+    result.map_err(|invalid| validation_refusal(&page.l10n, &invalid))
 }
 
 fn validation_refusal(l10n: &Localizer, invalid: &ValidationError) -> HttpError {

@@ -1,17 +1,14 @@
 //! Words the head office's changes for the log of changes, and says how a restore does them again.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use db::changes::LoggedChange;
 use db::trail::Redo;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use web::components::dotted;
 
 use super::content::{ChainProgramme, VenueMembership};
 use super::file::GivenOrder;
-
-pub(super) const AREA: &str = "programme";
+use crate::change_log;
+pub(super) use crate::change_log::AREA;
 
 /// Each can be stored any number of times.
 #[derive(Serialize, Deserialize)]
@@ -29,44 +26,8 @@ impl ProgrammeEvent {
     }
 }
 
-/// Returns each show, scale and rule as a flat record with a name, under a key that outlives a renaming.
-fn records(programme: &ChainProgramme) -> BTreeMap<String, Value> {
-    let mut records = BTreeMap::new();
-    for show in &programme.shows {
-        let parts = [json!(show), json!(show.details)];
-        let fields = parts.iter().filter_map(Value::as_object).flatten();
-        let fields = fields.filter(|(name, value)| !["id", "details"].contains(&name.as_str()) && *value != "");
-        records.insert(format!("show {}", show.id), fields.map(|(name, value)| (name, value.clone())).collect());
-    }
-    for scale in &programme.scales {
-        let mut record = json!({});
-        for price in programme.prices.iter().filter(|price| price.scale == scale.name) {
-            let least = price.least.map(|least| format!("{least}+")).unwrap_or_default();
-            record[dotted(&[&price.zone, &price.tariff, &least])] = json!(price.price);
-        }
-        record["name"] = json!(scale.name);
-        records.insert(format!("scale {}", scale.id), record);
-    }
-    for rule in &programme.refunds {
-        let record = records.entry(format!("rules {}", rule.rules)).or_insert_with(|| json!({ "name": rule.rules }));
-        record[rule.days.to_string()] = format!("{} %", rule.percent).into();
-    }
-    for (tariff, rule) in &programme.tariff_rules {
-        records.entry(format!("tariff {tariff}")).or_insert(json!(rule))["name"] = json!(tariff);
-    }
-    records
-}
-
 pub(super) fn of_programme(before: &ChainProgramme, after: &ChainProgramme) -> Vec<LoggedChange> {
-    let before = records(before);
-    let after = records(after);
-    let change = |key| {
-        let old = before.get(key).unwrap_or(&Value::Null);
-        let mut change = LoggedChange::between(AREA, "", old, after.get(key).unwrap_or(&Value::Null));
-        change.subject = std::mem::take(&mut change.name);
-        change.redone_by(Redo::step(db::trail::LOG_ONLY, &()))
-    };
-    BTreeSet::from_iter(before.keys().chain(after.keys())).into_iter().map(change).collect()
+    change_log::of_setup(&before.clone().into(), &after.clone().into())
 }
 
 pub(super) fn of_membership(store: &str, before: &VenueMembership, after: &VenueMembership) -> LoggedChange {

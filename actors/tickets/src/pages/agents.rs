@@ -14,7 +14,7 @@ use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::ReportBuilder;
 use web::routes::{GuardedRoute, get, post};
 
-use super::{ManagerPage, choices, sales, validation_refusal};
+use super::{ManagerPage, change_venue, choices, sales, validation_refusal};
 use crate::rights::ManageTickets;
 
 const PATH: &str = "/tickets/agents";
@@ -101,7 +101,7 @@ async fn carry_out(page: &ManagerPage, form: &AgentForm) -> Result<Option<Sectio
     let hash = blake3::hash(token.as_bytes());
     let mut section = Section::new(name.clone()).note(l10n.tr("agents-token-once"));
     section.facts.push((l10n.tr("column-token"), token));
-    let stored = page.change(l10n, move |venue, now| {
+    let stored = change_venue(page, move |venue, now| {
         let known = venue.agent_names();
         if is_new {
             require!(

@@ -13,7 +13,7 @@ use web::http_error::{HttpError, HttpResult};
 use web::page_layout::PageLayout;
 use web::texts::Localizer;
 
-use super::{ManagerPage, calendar, schedule, setup};
+use super::{ManagerPage, calendar, change_venue, schedule, setup};
 use crate::VenueTime;
 use crate::programme::HallHead;
 use crate::schedule::{ScheduleChange, VenueSchedule};
@@ -88,7 +88,7 @@ impl SetupDesk for ManagerPage {
 
     async fn edit_setup(&self, edit: SetupEdit) -> Result<(), HttpError> {
         let clock = self.clock.clone();
-        self.change(&self.l10n, move |venue, now| {
+        change_venue(self, move |venue, now| {
             venue.change_setup(edit(VenueSetup::clone(&venue.programme().setup))?, now, &clock)
         })
         .await
@@ -130,7 +130,7 @@ impl ScheduleDesk for ManagerPage {
     async fn carry_out(&self, change: ScheduleChange, _: &FormData) -> Result<DeskAnswer, HttpError> {
         let by = self.principal.name.clone();
         let clock = self.clock.clone();
-        self.change(&self.l10n, move |venue, now| venue.change_schedule(change, &by, now, &clock))
+        change_venue(self, move |venue, now| venue.change_schedule(change, &by, now, &clock))
             .await
             .map(|ids| DeskAnswer::Done(ids.len()))
     }

@@ -21,7 +21,7 @@ use web::texts::Localizer;
 
 use super::grid::{CellKind, InputGrid, grid_field, read_grid};
 use super::picture::PlanTemplate;
-use super::{ManagerPage, asset, read, validation_refusal};
+use super::{ManagerPage, asset, change_venue, read, validation_refusal};
 use crate::plan::pretix::{self, FILE_BYTES_MAX};
 use crate::plan::{HallDesign, HallId, NAME_CHARS_MAX, SEATS_MAX, drawn};
 use crate::programme::Programme;
@@ -203,7 +203,7 @@ async fn save(page: ManagerPage, id: Path<HallId>, FormBody(sent): FormBody<Form
     let hall = find_hall(&page, id).await?;
     if text(&sent, "do") == "remove" && id != NEW {
         let design = HallDesign { is_removed: true, ..hall.design.clone() };
-        return match page.change(l10n, move |venue, now| venue.put_hall(Some(id), design, now)).await {
+        return match change_venue(&page, move |venue, now| venue.put_hall(Some(id), design, now)).await {
             Ok(_) => Ok(redirect(PATH)),
             Err(refusal) => render(&page, id, &hall, Flash::refused(refusal, sent)),
         };
@@ -214,7 +214,7 @@ async fn save(page: ManagerPage, id: Path<HallId>, FormBody(sent): FormBody<Form
 
     let saved = async {
         let design = read_design(l10n, &hall.design, &sent)?;
-        page.change(l10n, move |venue, now| venue.put_hall(Some(id), design, now)).await
+        change_venue(&page, move |venue, now| venue.put_hall(Some(id), design, now)).await
     };
     match saved.await {
         Ok(id) => Ok(redirect(&format!("{PATH}/{id}?done=save"))),
@@ -269,7 +269,7 @@ async fn import_plan(
         name => name.to_owned(),
     };
 
-    page.change(l10n, move |venue, now| {
+    change_venue(page, move |venue, now| {
         let before = match venue.halls().remove(&id) {
             Some(hall) => hall.design.clone(),
             None => HallDesign { name: free_name(&venue.programme(), name), ..HallDesign::default() },

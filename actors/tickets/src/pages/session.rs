@@ -17,7 +17,7 @@ use web::report::ReportBuilder;
 use web::texts::Localizer;
 
 use super::picture::{PlanTemplate, SEATS};
-use super::{ManagerPage, agents, schedule, session_edit};
+use super::{ManagerPage, agents, change_venue, schedule, session_edit};
 use crate::VenueTime;
 use crate::ids::SessionId;
 use crate::plan::{SeatNo, SeatingPlan};
@@ -282,7 +282,7 @@ impl SessionForm {
 
 async fn edit(page: &ManagerPage, id: SessionId, edit: SessionEdit) -> Result<(), HttpError> {
     let clock = page.clock.clone();
-    page.change(&page.l10n, move |venue, now| venue.edit_sessions(&[id].into(), &edit, now, &clock)).await
+    change_venue(page, move |venue, now| venue.edit_sessions(&[id].into(), &edit, now, &clock)).await
 }
 
 pub(super) async fn act(
@@ -319,7 +319,7 @@ pub(super) async fn act(
                 page.run(l10n, move |venue, now| venue.cancel_public_bookings(only, &by, now)).await?;
             }
             SessionAction::Cancel => {
-                page.change(l10n, move |venue, now| venue.cancel_sessions(&[id].into(), &by, now)).await?
+                change_venue(&page, move |venue, now| venue.cancel_sessions(&[id].into(), &by, now)).await?
             }
             SessionAction::History => {
                 let seats = page.run(l10n, move |venue, _| form.target_seats(venue, id)).await?;

@@ -287,3 +287,20 @@ fn a_second_spelling_of_a_tariff_is_refused_unless_an_earlier_release_has_stored
         house.close().await;
     });
 }
+
+#[test]
+fn the_log_of_changes_says_who_has_moved_and_cancelled_a_session() {
+    in_system(async {
+        let house = House::open(0, 0).await;
+        let admin = Visitor::admin_of(&house.chain, &house.store).await;
+        house.plan(THEATRE, "", [120]).await;
+        post(&admin, CALENDAR, "do=change&sessions=1&minutes=15").await.unwrap();
+        post(&admin, CALENDAR, "do=cancel&sessions=1").await.unwrap();
+        let log = admin.json("/api/v1/changes?area=programme").await;
+        let [cancelled, moved] = log["changes"].as_array().unwrap().as_slice() else { panic!("{log}") };
+        assert_eq!(cancelled["who"], "admin");
+        assert_eq!(cancelled["fields"], serde_json::json!({ "is_cancelled": [null, true] }));
+        assert!(moved["fields"]["name"][1].as_str().unwrap().ends_with("2026-06-01 14:15"), "{moved}");
+        house.close().await;
+    });
+}

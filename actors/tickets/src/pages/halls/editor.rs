@@ -9,7 +9,7 @@ use web::http_error::{HttpError, HttpResult};
 use web::texts::Localizer;
 
 use super::{NEW, PATH, find_hall, read_plan_body, saved_answer};
-use crate::pages::ManagerPage;
+use crate::pages::{ManagerPage, change_venue};
 use crate::plan::sketch::HallSketch;
 use crate::plan::{COLOURS, HallId, SEATS_MAX};
 
@@ -47,7 +47,7 @@ pub(super) async fn save(page: ManagerPage, id: Path<HallId>, request: HttpReque
     let saved = async {
         let bytes = read_plan_body(&page.l10n, &request, payload).await?;
         let sketch: HallSketch = serde_json::from_slice(&bytes).map_err(|error| web::body::malformed(&error))?;
-        let change = page.change(&page.l10n, move |venue, now| {
+        let change = change_venue(&page, move |venue, now| {
             let before = venue.halls().remove(&id).unwrap_or_default();
             venue.put_hall(Some(id), sketch.design(&before.design)?, now)
         });
