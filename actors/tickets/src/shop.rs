@@ -113,6 +113,7 @@ impl TicketShop {
 /// | `shop/provider` | ends holds, asks about payments, pays refunds | seats stay held |
 /// | `shop/letters` | mails tickets and news | buyers have their tickets on the page |
 /// | `shop/audit` | looks for payments that a restore has lost | they wait |
+/// | `shop/waiting` | offers free seats to the waiting lists | those seats are on general sale |
 /// | `shop/prune` | deletes old purchases | they stay longer |
 pub fn register(context: &mut NodeContext, ports: TicketShopPorts) -> Registration {
     context.tree.group("shop", Strategy::OneForOne);

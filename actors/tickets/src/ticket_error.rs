@@ -78,6 +78,9 @@ impl TicketError {
     pub fn message(&self, l10n: &Localizer) -> String {
         use TicketError::*;
         let (name, number) = match self {
+            TillsAwaited(machines) if *machines == crate::shop::SHOP.to_string() => {
+                return l10n.tr("refusal-shop-awaited");
+            }
             SeatTaken(name)
             | NoPrice(name)
             | SoldByAgent(name)

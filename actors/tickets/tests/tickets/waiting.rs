@@ -196,7 +196,6 @@ async fn assert_accessible(browser: &Browser, text: &str) {
     for width in [390, 1280] {
         let screen = json!({ "width": width, "height": 900, "deviceScaleFactor": 1, "mobile": false });
         browser.devtools("Emulation.setDeviceMetricsOverride", screen).await;
-        println!("SHOT {}", browser.devtools("Page.captureScreenshot", json!({})).await["data"]);
         assert_eq!(browser.value(VIOLATIONS).await, json!([]), "{text}");
         assert_eq!(browser.value("document.documentElement.scrollWidth <= innerWidth").await, true, "{text}");
     }
