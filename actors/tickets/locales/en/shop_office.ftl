@@ -11,7 +11,7 @@ office-no-action = The form does not say what to do. Open the page again.
 ## Address and payment
 office-site = The shop's site
 office-field-public-url = Public address
-office-field-public-url-help = Buyers reach this server there, such as https://tickets.example.com
+office-field-public-url-help = Such as https://example.com
 office-field-terms-url = Link to your terms of sale
 office-field-contact = Contact for buyers
 office-field-contact-help = A phone number or a mail address
@@ -45,7 +45,8 @@ bad-office-webhook-secret = paste the secret that begins with whsec_
 ## Venues
 office-field-is-open = Sells online
 office-field-till = Till for receipts
-office-field-till-help = Choose one at which nobody sells. It opens and closes its shifts by itself.
+office-field-till-help = It opens and closes its shifts by itself.
+office-receipts = Receipts
 office-field-guests-may-refund = Buyers may return their tickets themselves
 office-field-has-waiting-list = Sold-out sessions have a waiting list
 office-field-offer-minutes = Minutes to take an offer from the waiting list
@@ -65,7 +66,7 @@ office-lack-webhook-advice = Without it tickets may come late, and disputes and 
 office-lack-mail = No mail server for tickets
 office-lack-mail-advice = Buyers see their tickets after paying, but get no mail.
 office-lack-till = No till for online receipts
-office-lack-till-advice = Add a till to the venue, and choose it as the till for receipts.
+office-lack-till-advice = Choose one of the venue's tills, or add one at which nobody sells.
 office-lack-line = The online shop cannot reach the venue
 office-lack-line-advice = It sells only the seats that are allotted to it, and refunds wait. Check the venue's server and its line.
 

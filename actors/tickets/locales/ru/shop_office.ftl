@@ -11,7 +11,7 @@ office-no-action = В форме не указано действие. Откр�
 ## Address and payment
 office-site = Сайт продаж
 office-field-public-url = Публичный адрес
-office-field-public-url-help = По нему покупатели попадают на этот сервер, например https://tickets.example.com
+office-field-public-url-help = Например, https://example.com
 office-field-terms-url = Ссылка на условия продажи
 office-field-contact = Контакт для покупателей
 office-field-contact-help = Телефон или адрес почты
@@ -45,7 +45,8 @@ bad-office-webhook-secret = вставьте секрет, который нач
 ## Venues
 office-field-is-open = Продаёт онлайн
 office-field-till = Касса для чеков
-office-field-till-help = Выберите кассу, за которой никто не работает. Смены она открывает и закрывает сама.
+office-field-till-help = Смены она открывает и закрывает сама.
+office-receipts = Чеки
 office-field-guests-may-refund = Покупатели могут сами вернуть билеты
 office-field-has-waiting-list = Лист ожидания на распроданные сеансы
 office-field-offer-minutes = Минут на выкуп из листа ожидания
@@ -65,7 +66,7 @@ office-lack-webhook-advice = Без него билеты могут запаз�
 office-lack-mail = Нет почтового сервера для билетов
 office-lack-mail-advice = Покупатели видят билеты после оплаты, но не получают писем.
 office-lack-till = Нет кассы для онлайн-чеков
-office-lack-till-advice = Добавьте площадке кассу и выберите её как кассу для чеков.
+office-lack-till-advice = Выберите кассу площадки или добавьте такую, за которой никто не работает.
 office-lack-line = У сайта продаж нет связи с площадкой
 office-lack-line-advice = Продаются только выделенные сайту места, а возвраты ждут. Проверьте сервер площадки и связь.
 

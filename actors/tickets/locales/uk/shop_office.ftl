@@ -11,7 +11,7 @@ office-no-action = У формі не вказано дію. Відкрийте 
 ## Address and payment
 office-site = Сайт продажів
 office-field-public-url = Публічна адреса
-office-field-public-url-help = За нею покупці потрапляють на цей сервер, наприклад https://tickets.example.com
+office-field-public-url-help = Наприклад, https://example.com
 office-field-terms-url = Посилання на умови продажу
 office-field-contact = Контакт для покупців
 office-field-contact-help = Телефон або адреса пошти
@@ -45,7 +45,8 @@ bad-office-webhook-secret = вставте секрет, що починаєть
 ## Venues
 office-field-is-open = Продає онлайн
 office-field-till = Каса для чеків
-office-field-till-help = Виберіть касу, за якою ніхто не працює. Зміни вона відкриває й закриває сама.
+office-field-till-help = Зміни вона відкриває й закриває сама.
+office-receipts = Чеки
 office-field-guests-may-refund = Покупці можуть самі повернути квитки
 office-field-has-waiting-list = Список очікування на розпродані сеанси
 office-field-offer-minutes = Хвилин на викуп зі списку очікування
@@ -65,7 +66,7 @@ office-lack-webhook-advice = Без нього квитки можуть зап�
 office-lack-mail = Немає поштового сервера для квитків
 office-lack-mail-advice = Покупці бачать квитки після оплати, але не отримують листів.
 office-lack-till = Немає каси для онлайн-чеків
-office-lack-till-advice = Додайте майданчику касу й виберіть її як касу для чеків.
+office-lack-till-advice = Виберіть касу майданчика або додайте таку, за якою ніхто не працює.
 office-lack-line = Сайт продажів не має зв’язку з майданчиком
 office-lack-line-advice = Продаються лише виділені сайту місця, а повернення чекають. Перевірте сервер майданчика та зв’язок.
 

@@ -2,6 +2,7 @@
 
 mod actions;
 mod api;
+mod bulk;
 mod contributions;
 mod listing;
 mod order;
@@ -35,6 +36,7 @@ use crate::shop::{ShopError, TicketShop};
 
 const PATH: &str = "/online-sales";
 const ORDER: &str = "/online-sales/orders/{store}/{number}";
+const BULK: &str = "/online-sales/bulk";
 const POSTERS: &str = "/online-sales/posters";
 const POSTER: &str = "/online-sales/poster";
 const POSTER_PICTURE: &str = "/online-sales/poster/picture";
@@ -61,11 +63,14 @@ pub(crate) fn pages(shop: TicketShop) -> Pages {
 
 fn routes() -> Vec<GuardedRoute> {
     let view = Some(ViewOnlineSales);
+    let serve = Some(ServeOnlineBuyers);
     let manage = Some(ManageTickets);
     let own = [
         get(PATH, view, |route| route.to(orders::page)).for_stores().follows_switcher(),
         get(ORDER, view, |route| route.to(order::page)).for_stores(),
-        post(ORDER, Some(ServeOnlineBuyers), |route| route.to(order::act)).for_stores(),
+        post(ORDER, serve, |route| route.to(order::act)).for_stores(),
+        get(BULK, serve, |route| route.to(bulk::confirm)).for_stores(),
+        post(BULK, serve, |route| route.to(bulk::act)).for_stores(),
         get(POSTERS, manage, |route| route.to(posters::list)).for_stores(),
         get(POSTER, manage, |route| route.to(posters::page)).for_stores(),
         post(POSTER, manage, |route| route.to(posters::save)).for_stores(),

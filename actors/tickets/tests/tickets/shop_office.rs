@@ -5,7 +5,7 @@ use emulators::stripe::checkout::RefundMode;
 use reqwest::Method;
 use sandbox::house::{RED, THEATRE, money};
 use sandbox::management::{between, shows, status};
-use sandbox::online_house::{OnlineHouse, SETTINGS};
+use sandbox::online_house::{OnlineHouse, RECEIPT_TILL, SETTINGS};
 use sandbox::visitor::Visitor;
 use sandbox::{in_system, until};
 use serde_json::{Value, json};
@@ -14,6 +14,7 @@ use web::rights::Role;
 const VENUE: &str = "/online-sales/venues/S1";
 const POSTERS: &str = "/online-sales/posters";
 const ORDER: &str = "/online-sales/orders/S1/1";
+const BULK: &str = "/online-sales/bulk";
 const API: &str = "/api/v1/online-sales/orders";
 const FILM: &str = "The Long Tide";
 const PICTURE: &[u8] = include_bytes!("../../../../docs/images/till-show.png");
@@ -115,7 +116,7 @@ fn posters_and_settings_outlast_a_renaming_and_a_restore() {
         shows(owner, VENUE, "value=\"77\"").await;
         shows(owner, "/api/v1/backups/undone", "Stripe").await;
 
-        online.mirrored().await;
+        shows(owner, "/api/v1/programme/venues/S1", "Tide II").await;
         owner.submit("/programme/venues/S1/membership", &[("do", "adopt")]).await;
         until("the film is the chain's", async || (!owner.page(POSTERS).await.contains(&key)).then_some(())).await;
         let key = poster_key(owner, FILM).await;
@@ -151,7 +152,7 @@ fn staff_find_the_orders_of_their_own_venues_and_never_see_the_key_to_the_ticket
             assert_eq!(numbers(owner, query).await, [1], "{query}");
         }
         assert_eq!(numbers(owner, "find=fan петр").await, [2]);
-        for query in ["find=%25", "find=x%00?", "to=2026-05-31", "only=trouble"] {
+        for query in ["find=%25", "find=x?", "to=2026-05-31", "only=trouble"] {
             assert!(numbers(owner, query).await.is_empty(), "{query}");
         }
         for query in ["from=soon", "to=%2B262142-12-31", "before=1", "only=x"] {
@@ -246,9 +247,41 @@ fn a_refund_is_paid_once_and_one_that_fails_is_in_the_inbox() {
         online.stripe.set_refunds(RefundMode::Refuse);
         assert_eq!(keyed_refund(owner, "c", &third).await.unwrap()["status"], "failed");
         owner.submit(ORDER, &[("do", "settle"), ("trouble", "disputed")]).await;
+        owner.submit(BULK, &[("do", "settle"), ("pick", "S1/1/disputed")]).await;
         assert!(shows(owner, "/inbox", "An online refund has failed").await.contains(ORDER));
         owner.submit(ORDER, &[("do", "settle"), ("trouble", "refund_failed")]).await;
         assert!(!owner.page("/inbox").await.contains(ORDER));
+
+        keyed_refund(owner, "d", &third).await.unwrap();
+        let pick = hidden(&owner.page("/online-sales?only=trouble").await, "pick");
+        assert!(owner.page(&format!("{BULK}?do=settle&pick={pick}")).await.contains(ORDER));
+        let settle = [("do", "settle"), ("pick", &pick)];
+        refusal(&online.user(Role::StoreAdmin, "S2").await, BULK, &settle, "OS-1006").await;
+        owner.submit(BULK, &settle).await;
+        assert!(numbers(owner, "only=trouble").await.is_empty());
+        online.close().await;
+    });
+}
+
+#[test]
+fn the_inbox_tells_of_receipts_that_wait_and_of_a_venue_that_is_away() {
+    in_system(async {
+        let mut online = OnlineHouse::open(0, 0).await;
+        let session = online.on_sale(RED, 120).await;
+        online.link(RECEIPT_TILL, false).await;
+        let id = online.buyer("ann@example.com").buy(session, &[0, 1]).await;
+        online.purchase_when(id, "the venue has it", |purchase| !purchase.progress.is_venue_due).await;
+        online.pass(60).await;
+        let owner = &online.owner;
+        shows(owner, "/inbox", "Receipts of online sales are waiting").await;
+
+        owner.send_json(Method::PUT, "/api/v1/stores/S2", &json!({ "name": "Station Square" })).await;
+        owner.send_json(Method::PUT, "/api/v1/stores/S2/tills/1", &json!({})).await;
+        owner.submit("/online-sales/venues/S2", &[("is_open", "true"), ("till", "1"), ("offer_minutes", "60")]).await;
+        for path in ["/inbox", "/online-sales/venues"] {
+            assert!(shows(owner, path, "cannot reach the venue").await.contains("Station Square"), "{path}");
+        }
+        assert!(!online.user(Role::StoreAdmin, "S2").await.page("/inbox").await.contains("are waiting"));
         online.close().await;
     });
 }

@@ -211,6 +211,8 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         GET /online-sales
         GET /online-sales/orders/{store}/{number}
         POST /online-sales/orders/{store}/{number}
+        GET /online-sales/bulk
+        POST /online-sales/bulk
         GET /online-sales/posters
         GET /online-sales/poster
         POST /online-sales/poster

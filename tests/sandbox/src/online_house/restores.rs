@@ -47,6 +47,10 @@ impl ServerBackup {
                 let copy = format!("VACUUM INTO '{}'", data.path().join(file).display());
                 scratch::run(&database.writer, &copy, []).await.expect("a copy");
             }
+        } else {
+            // The command knows a server on PostgreSQL by its folder of keys. The real keys stay where they are.
+            let keys = data.path().join(link::trust::FOLDER);
+            fs::create_dir(&keys).and_then(|()| fs::write(keys.join("placeholder"), "")).expect("it is written");
         }
         let command = BackupArgs { to: self.folder.path().join(COPY), backup: None, pg_dump: true };
         command.run(|| Ok(self.machine(data.path()))).await.expect("a backup");

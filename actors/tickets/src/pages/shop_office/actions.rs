@@ -19,6 +19,10 @@ pub(super) fn ticket_numbers(purchase: &Purchase, wish: &RefundWish) -> Vec<Stri
     wish.tickets.iter().filter_map(|index| ticket_number(purchase.tickets.get(*index)?)).collect()
 }
 
+pub(super) fn has_tickets_to_send(purchase: &Purchase) -> bool {
+    purchase.tickets.iter().any(|bought| bought.code().is_some())
+}
+
 /// A payment that brought no tickets had no receipt, and so has no return.
 pub(super) fn return_receipt(refund: &PurchaseRefund) -> Option<ReceiptId> {
     (refund.status == RefundStatus::Paid && !refund.lines.is_empty()).then_some(refund.receipt)

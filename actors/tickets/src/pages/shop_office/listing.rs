@@ -49,9 +49,9 @@ pub(super) struct PurchaseQuery {
 #[derive(Deserialize, JsonSchema)]
 pub(super) struct PurchasePath {
     /// The store's code.
-    store: String,
+    pub(super) store: String,
     /// The order's number at that store.
-    number: i64,
+    pub(super) number: i64,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]

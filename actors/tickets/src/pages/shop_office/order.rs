@@ -157,7 +157,7 @@ impl OrderSheet<'_> {
             let fields = vec![field(l10n, "tickets", FieldKind::Words(choices.collect()))];
             section.forms.push(self.refund_form(l10n.tr("office-refund"), buttons).fields(fields));
         }
-        if purchase.tickets.iter().any(|bought| bought.code().is_some()) {
+        if actions::has_tickets_to_send(purchase) {
             let form = self.form(l10n.tr("office-resend"), vec![button("resend", l10n.tr("office-send"))]);
             section.forms.push(form.fields(vec![field(l10n, "email", FieldKind::Text).with(&summary.email)]));
         }

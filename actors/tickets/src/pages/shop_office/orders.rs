@@ -16,8 +16,8 @@ use web::table::{Cell, Table, TableOf};
 
 use super::listing::{self, PurchaseQuery, PurchaseStage, PurchaseSummary, SUBSETS, order_address, variant_text};
 use super::settings::field;
-use super::{PATH, ShopOfficePage, VENUES, own_venues, render};
-use crate::rights::ViewOnlineSales;
+use super::{PATH, ShopOfficePage, VENUES, bulk, own_venues, render};
+use crate::rights::{ServeOnlineBuyers, ViewOnlineSales};
 use crate::shop::TicketShop;
 
 const ORDERS_SHOWN: usize = 50;
@@ -52,7 +52,7 @@ fn filter_form(page: &ShopOfficePage, query: &PurchaseQuery, venues: &[String]) 
     Form::get(PATH, fields, l10n.tr("search"))
 }
 
-fn table(page: &ShopOfficePage, orders: Vec<PurchaseSummary>, venues: &[String]) -> Table {
+pub(super) fn table(page: &ShopOfficePage, orders: Vec<PurchaseSummary>, venues: &[String]) -> Table {
     let l10n = &page.l10n;
     let directory = page.site.directory();
     let amount = |amount: Money| if amount.is_zero() { String::new() } else { page.amount(amount) };
@@ -123,7 +123,10 @@ pub(super) async fn page(page: Page<ViewOnlineSales, TicketShop>, query: Query<L
     layout.flash.refusal = found.as_ref().err().cloned();
     let found = found.unwrap_or_default();
     let venues = Vec::from_iter(own_venues(&page).await?);
-    let mut section = Section::of(table(&page, found.orders, &venues));
+    let has_bar = query.only == "trouble" && page.may(ServeOnlineBuyers) && !found.orders.is_empty();
+    let picks = Vec::from_iter(found.orders.iter().filter(|_| has_bar).map(bulk::pick));
+    let mut section = Section::of(table(&page, found.orders, &venues).with_picks(picks));
+    section.bulk = has_bar.then(|| bulk::bar(&page));
     let active = page.settings.current().await.map_err(HttpError::internal)?;
     if venues.iter().any(|store| active.settings.venues.contains_key(store)) {
         section = section.files(&address(&query, ""));

@@ -131,9 +131,9 @@ fn fields(page: &ShopOfficePage, store: &str, shop: &VenueShop) -> Vec<Field> {
     }
     vec![
         field(l10n, "is_open", FieldKind::Flag),
-        field(l10n, "till", FieldKind::Choice(choices)).optional(),
         field(l10n, "guests_may_refund", FieldKind::Flag),
-        field(l10n, "has_waiting_list", FieldKind::Flag),
+        field(l10n, "till", FieldKind::Choice(choices)).optional().heading(l10n.tr("office-receipts")),
+        field(l10n, "has_waiting_list", FieldKind::Flag).heading(l10n.tr("office-waiting")),
         field(l10n, "offer_minutes", FieldKind::Whole),
     ]
 }
