@@ -16,6 +16,7 @@ pub(crate) mod letters;
 pub mod mirror;
 pub(crate) mod posters;
 pub mod purchase;
+mod queue;
 pub mod refusal;
 mod restoring;
 pub(crate) mod rows;
@@ -42,6 +43,7 @@ use web::texts::{Language, Texts};
 use self::billing::ShopPricing;
 use self::book::PurchaseBook;
 use self::mirror::MirrorCache;
+use self::queue::BuyerQueues;
 pub(crate) use self::refusal::ShopError;
 use self::settings::ShopSettingsBook;
 use crate::VenueTime;
@@ -91,6 +93,7 @@ pub(crate) struct TicketShop {
     pub(crate) settings: ShopSettingsBook,
     pub(crate) pricing: Arc<dyn ShopPricing>,
     pub(crate) mailer: Arc<dyn ShopMailer>,
+    pub(crate) queues: BuyerQueues,
     book: PurchaseBook,
     mirrors: MirrorCache,
 }
@@ -123,6 +126,7 @@ pub fn register(context: &mut NodeContext, ports: TicketShopPorts) -> Registrati
         settings: ShopSettingsBook::new(context),
         pricing: ports.pricing,
         mailer: ports.mailer,
+        queues: BuyerQueues::default(),
         book: PurchaseBook::register(context),
         mirrors: MirrorCache::default(),
     };
