@@ -1,25 +1,18 @@
-//! A rush on the online shop while tills sell too. The driver checks seats, charges, receipts and mails.
+//! A small rush on the online shop, whose driver checks seats, charges, receipts and mails. The bench `rush` is larger.
 
 use emulators::stripe::checkout::WebhookMode;
 use sandbox::in_system;
 use sandbox::online_house::OnlineHouse;
 use sandbox::ticket_rush::TicketRush;
 
-const TILLS: u32 = 2;
-
-fn sell_out(seats: u32, webhooks: WebhookMode) {
+#[test]
+fn a_hundred_buyers_and_two_tills_share_fifty_seats_with_every_webhook_doubled() {
     in_system(async {
-        let house = OnlineHouse::open(TILLS, 0).await;
-        house.stripe.set_webhooks(webhooks);
-        let figures = TicketRush { seats, tills: TILLS, loads_plan: true }.run(&house).await;
-        assert_eq!(figures.waits.len() + figures.sold_at_tills, seats as usize);
-        println!("{:?}", sandbox::ticket_rush::RushFigures { waits: Vec::new(), ..figures });
+        let rush = TicketRush { seats: 50, tills: 2, loads_plan: true };
+        let house = OnlineHouse::open(rush.tills, 0).await;
+        house.stripe.set_webhooks(WebhookMode::Double);
+        let figures = rush.run(&house).await;
+        assert_eq!(figures.waits.len() + figures.sold_at_tills, 50);
         house.close().await;
     });
-}
-
-#[test]
-fn a_hundred_buyers_for_fifty_seats_with_every_webhook_doubled() {
-    let seats = std::env::var("RUSH_SEATS").map_or(50, |seats| seats.parse().unwrap());
-    sell_out(seats, WebhookMode::Double);
 }
