@@ -43,6 +43,7 @@ use web::texts::{Language, Texts};
 use self::billing::ShopPricing;
 use self::book::PurchaseBook;
 use self::mirror::MirrorCache;
+use self::posters::PosterCache;
 use self::queue::BuyerQueues;
 pub(crate) use self::refusal::ShopError;
 use self::settings::ShopSettingsBook;
@@ -96,6 +97,7 @@ pub(crate) struct TicketShop {
     pub(crate) queues: BuyerQueues,
     book: PurchaseBook,
     mirrors: MirrorCache,
+    poster_cache: PosterCache,
 }
 
 impl AppState for TicketShop {
@@ -129,6 +131,7 @@ pub fn register(context: &mut NodeContext, ports: TicketShopPorts) -> Registrati
         queues: BuyerQueues::default(),
         book: PurchaseBook::register(context),
         mirrors: MirrorCache::default(),
+        poster_cache: PosterCache::default(),
     };
     context.requests.route_spawned::<wire::SyncShopRpc>(shop.clone());
     restoring::take_part(context, &shop);

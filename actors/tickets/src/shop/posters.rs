@@ -1,6 +1,8 @@
 //! The pictures and descriptions of shows. They go by ids, so they outlast a renaming.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 use data_encoding::BASE64;
 use db::changes::{self, LoggedChange};
@@ -12,6 +14,7 @@ use program::recovery::RedoOutcome;
 use sea_orm::{DbErr, FromQueryResult};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
+use tokio::sync::Mutex;
 use web::address::with_query;
 
 use super::settings::LOG_AREA;
@@ -22,6 +25,8 @@ pub(crate) const PICTURE_PATH: &str = "/shop/posters/picture";
 /// In Base64 such a picture still fits an action of the trail, so that a restore brings it back.
 pub(crate) const PICTURE_BYTES_MAX: usize = 180_000;
 const KEYS_AT_ONCE_MAX: usize = 1_000;
+/// The head office's other processes see a change after this time.
+const FRESH_FOR: Duration = Duration::from_secs(1);
 const REDO_KIND: &str = "shop_poster";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -30,6 +35,15 @@ pub(crate) struct ShowPoster {
     pub(crate) url: Option<String>,
     pub(crate) description: String,
 }
+
+struct CachedPosters {
+    posters: BTreeMap<ShowId, ShowPoster>,
+    read_at: Instant,
+}
+
+/// It has an entry only for stores that have a shop.
+#[derive(Clone, Default)]
+pub(super) struct PosterCache(Arc<Mutex<BTreeMap<String, CachedPosters>>>);
 
 /// A show that can have a poster.
 #[derive(Clone, Serialize, Deserialize)]
@@ -149,10 +163,16 @@ impl TicketShop {
     /// Returns the posters by the venue's own ids.
     pub(crate) async fn posters(&self, store: &str) -> Result<BTreeMap<ShowId, ShowPoster>, ShopError> {
         let mirror = self.mirror(store).await?;
+        let mut cache = self.poster_cache.0.lock().await;
+        if let Some(cached) = cache.get(store).filter(|cached| cached.read_at.elapsed() < FRESH_FOR) {
+            return Ok(cached.posters.clone());
+        }
         let setup = &mirror.programme.setup;
         let subjects = Vec::from_iter(setup.shows.iter().map(|show| PosterSubject::of(store, setup, show)));
-        let posters = read(&self.database.reader, &subjects).await?;
-        Ok(setup.shows.iter().map(|show| show.id).zip(posters).collect())
+        let found = read(&self.database.reader, &subjects).await?;
+        let posters = BTreeMap::from_iter(setup.shows.iter().map(|show| show.id).zip(found));
+        cache.insert(store.to_owned(), CachedPosters { posters: posters.clone(), read_at: Instant::now() });
+        Ok(posters)
     }
 
     pub(crate) async fn edit_poster(&self, who: &str, subject: &PosterSubject, edit: PosterEdit) -> Result<(), DbErr> {
@@ -176,6 +196,8 @@ impl TicketShop {
         );
         let change = LoggedChange { store: subject.store.clone(), ..change }.redone_by(redo);
         changes::write(&transaction, who, self.clock.now_ms(), [change]).await?;
-        transaction.commit().await
+        transaction.commit().await?;
+        self.poster_cache.0.lock().await.clear();
+        Ok(())
     }
 }

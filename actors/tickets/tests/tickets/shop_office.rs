@@ -118,7 +118,8 @@ fn posters_and_settings_outlast_a_renaming_and_a_restore() {
 
         shows(owner, "/api/v1/programme/venues/S1", "Tide II").await;
         owner.submit("/programme/venues/S1/membership", &[("do", "adopt")]).await;
-        until("the film is the chain's", async || (!owner.page(POSTERS).await.contains(&key)).then_some(())).await;
+        let own = format!("/online-sales/poster?show={key}");
+        until("the film is the chain's", async || (!owner.page(POSTERS).await.contains(&own)).then_some(())).await;
         let key = poster_key(owner, FILM).await;
         describe(owner, &key, "In all our cinemas").await;
         assert_poster(&online, "In all our cinemas").await;
