@@ -74,5 +74,5 @@ buy-mail-offer = It is your turn on the waiting list. We keep these seats for yo
 buy-mail-tickets = Thank you for your order. Your tickets are attached, and at the link below. Show them at the entrance, on your phone or on paper.
 buy-mail-changed = Your tickets have changed. Please check the time and the seats below, and use the attached tickets in place of the earlier ones.
 buy-mail-cancelled = We are sorry: the venue has had to cancel the tickets below. You get their money back, and need not do anything.
-buy-mail-seat = Row { $row }, seat { $seat }
+buy-row-and-seat = Row { $row }, seat { $seat }
 buy-mail-link = Keep this link to yourself: it opens your order without a password.

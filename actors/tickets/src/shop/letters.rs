@@ -25,6 +25,21 @@ pub(crate) fn admitting_code(purchase: &Purchase, index: usize) -> Option<&str> 
     purchase.tickets.get(index)?.code().filter(|_| !is_revoked)
 }
 
+pub(crate) fn place_in_words(l10n: &Localizer, ticket: &Ticket) -> String {
+    let Ticket { section, row, seat, .. } = ticket;
+    if seat.is_empty() {
+        return section.clone();
+    }
+    // A label such as "Table 3" says itself what it is.
+    if row.contains(' ') || seat.contains(' ') {
+        return format!("{section} · {row}: {seat}");
+    }
+    format!(
+        "{section} · {}",
+        l10n.tr_with("buy-row-and-seat", [("row", row.as_str().into()), ("seat", seat.as_str().into())])
+    )
+}
+
 fn joined<S: AsRef<str>>(parts: &[S], between: &str) -> String {
     Vec::from_iter(parts.iter().map(AsRef::as_ref).filter(|part| !part.is_empty())).join(between)
 }
@@ -102,12 +117,8 @@ impl<'a> PurchasePapers<'a> {
 
     fn ticket_line(&self, bought: &PurchasedTicket) -> String {
         let ticket = bought.current();
-        let seat = self
-            .l10n
-            .tr_with("buy-mail-seat", [("row", ticket.row.as_str().into()), ("seat", ticket.seat.as_str().into())]);
-        let seat = if ticket.seat.is_empty() { "" } else { &seat };
         let number = bought.issue.as_ref().map(|issue| format!("{} {}", self.l10n.tr("ticket"), ticket_number(issue)));
-        joined(&[&ticket.tariff, &ticket.section, seat, &number.unwrap_or_default()], " · ")
+        joined(&[&ticket.tariff, &place_in_words(&self.l10n, ticket), &number.unwrap_or_default()], " · ")
     }
 
     /// Lists the session, and the tickets that the letter is about.

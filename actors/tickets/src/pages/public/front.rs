@@ -13,6 +13,7 @@ use web::texts::{Language, Localizer};
 use super::html;
 use crate::VenueTime;
 use crate::programme::{Programme, Session};
+use crate::shop::letters::place_in_words;
 use crate::ticket::Ticket;
 use crate::wording::weekday;
 
@@ -72,10 +73,7 @@ impl VenueFront {
     }
 
     pub(in crate::pages) fn place(&self, ticket: &Ticket) -> String {
-        if ticket.seat.is_empty() {
-            return ticket.section.clone();
-        }
-        format!("{} · {}", ticket.section, self.row_and_seats(&ticket.row, &ticket.seat))
+        place_in_words(&self.l10n, ticket)
     }
 
     pub(super) fn row_and_seats(&self, row: &str, seats: &str) -> String {

@@ -13,7 +13,7 @@ use super::paths::order_path;
 use super::visit::ShopVisit;
 use crate::ids::SessionId;
 use crate::pages::public::offer::TicketWish;
-use crate::pages::public::views::read_wish;
+use crate::pages::public::views::{SeatsQuoteView, read_wish};
 use crate::shop::billing::PurchaseBill;
 use crate::shop::purchase::{NewPurchase, Purchase, PurchaseEnding, PurchaseStatus, SeatWish, TicketBuyer};
 use crate::shop::refusal::ShopRefusal;
@@ -193,7 +193,11 @@ pub(super) async fn order(
 ) -> HttpResult {
     let mut window = ShopWindow::open(shop.clone(), &request, &path.store).await?;
     if text(&sent, ACTION) == "quote" {
-        return window.render_session(path.session, &sent, window.quote(path.session, &sent).await).await;
+        // The browser scrolls to the sums, so a refusal must stand there too.
+        let refused =
+            |refusal: HttpError| SeatsQuoteView::default().without_total(refusal.message(&window.visit.front.l10n));
+        let quote = window.quote(path.session, &sent).await.unwrap_or_else(refused);
+        return window.render_session(path.session, &sent, Ok(quote)).await;
     }
     let order = SentOrder::read(path.session, &sent).ok_or_else(HttpError::no_such_page)?;
     match window.take_order(&order).await {

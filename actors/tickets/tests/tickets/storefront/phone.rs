@@ -120,7 +120,7 @@ fn a_family_buys_three_tariffs_in_eight_taps_and_enters_with_the_phone() {
         house.change_setup(|setup| setup.prices.insert(2, senior)).await;
         house.plan(RED, "", [180, 360, DAY_MINUTES, 2 * DAY_MINUTES]).await;
         house.plan(THEATRE, "", [420]).await;
-        house.on_sale(STUDIO, 40).await;
+        let session = house.on_sale(STUDIO, 40).await;
         let phone = BuyerPhone::open(&house).await;
         present_film(&house, &phone).await;
 
@@ -148,6 +148,15 @@ fn a_family_buys_three_tariffs_in_eight_taps_and_enters_with_the_phone() {
             let code = qr_codes_in(&["screen.png"], folder);
             assert_eq!(house.scan(FIRST_GATE, code.trim(), false).await, GateVerdict::Admitted(None), "{code}");
         }
+
+        phone.browser.devtools("Emulation.setScriptExecutionDisabled", json!({ "value": true })).await;
+        phone.browser.go(&format!("{}/shop/S1/{session}", house.at)).await;
+        phone.browser.retype("[name='count.Adult']", "2").await;
+        phone.browser.key_in("[name=email]", &format!("{EMAIL}\n")).await;
+        phone.shows("900.00").await;
+        phone.tap(PAY).await;
+        phone.tap("#pay").await;
+        phone.shows("Ticket 0-6").await;
         phone.browser.close().await;
         house.close().await;
     });
@@ -167,7 +176,12 @@ fn a_russian_buyer_goes_back_for_another_seat_gets_a_pdf_and_returns_the_tickets
             phone.tap(selector).await;
         }
         phone.browser.key_in("[name=email]", &format!("{EMAIL}\n")).await;
+        phone.scroll_to("#back").await;
+        phone.browser.value("history.back()").await;
+        phone.shows("Ряд ").await;
+        phone.tap(PAY).await;
         phone.tap("#back").await;
+        assert_eq!(house.count(session, SeatState::Paying).await, 1);
         phone.inspect("held-ru", "Места закреплены").await;
 
         phone.browser.go(&form).await;
