@@ -105,7 +105,6 @@ impl TicketShop {
     /// Holds the seats. For an id that is known it returns that purchase, in whatever status it is by now.
     pub(crate) async fn place(&self, new: NewPurchase) -> Result<Purchase, ShopError> {
         self.check_new(&new).await?;
-        let _turn = self.queues.turn(&new.store).await?;
         let id = new.id;
         let store = new.store.clone();
         let mirror = self.mirror(&store).await?;

@@ -196,6 +196,7 @@ fn a_full_house_leads_to_the_waiting_list_and_a_cut_line_is_not_called_sold_out(
         assert_has(&too_many.text, &["not enough free places", &waiting]);
         buyer.buy(session, &[0, 1]).await;
         page_with(&buyer, "/shop/S1", &waiting).await;
+        assert!(!page_with(&buyer, &format!("/shop/S1/{session}"), &waiting).await.contains("data-seat"));
         house.set_venue(&[("has_waiting_list", "")]).await;
         assert!(!page_with(&buyer, "/shop/S1", "Sold out").await.contains(&waiting));
 

@@ -187,7 +187,14 @@ impl ShopWindow {
         let programme = &self.mirror.programme;
         let posters = self.posters().await?;
         let refusal = outcome.as_ref().err().cloned();
-        let is_nearly_full = offer.map.count(SeatState::Free) < PUBLIC_SEATS_MAX;
+        let listing = self.listing(offer.session.business_day(), Some(id), &posters)?;
+        let free_count = offer.map.count(SeatState::Free);
+        // Half of a rush comes too late, and has no use for the plan.
+        if free_count == 0 && self.mirror.is_reachable {
+            return self.visit.render(&offer.session.show, refusal.as_ref(), &[listing]);
+        }
+
+        let is_nearly_full = free_count < PUBLIC_SEATS_MAX;
         let sale = OnlineSaleView {
             poster: programme.setup.show(&offer.session.show).and_then(|show| posters.get(&show.id)),
             quote: outcome.unwrap_or_default(),
@@ -195,7 +202,6 @@ impl ShopWindow {
         };
         let front = &self.visit.front;
         let order = SeatOrderTemplate { front, programme, id, offer: &offer, sent, sale: Some(sale), now: self.now };
-        let listing = self.listing(offer.session.business_day(), Some(id), &posters)?;
         self.visit.render(&offer.session.show, refusal.as_ref(), &[listing, html(&order)?])
     }
 }

@@ -163,6 +163,7 @@ impl ShopWindow {
     }
 
     async fn take_order(&mut self, order: &SentOrder<'_>) -> Result<Purchase, HttpError> {
+        let _turn = self.visit.shop.queues.turn(&self.visit.store).await.map_err(|busy| self.visit.refusal(busy))?;
         let (id, wish) = match self.history(order).await.map_err(|error| self.visit.refusal(error))? {
             FormHistory::Repeated(purchase) if purchase.bill.is_some() => return Ok(*purchase),
             FormHistory::Repeated(purchase) => (purchase.id, purchase.wish),
