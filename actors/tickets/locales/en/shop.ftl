@@ -10,3 +10,4 @@ shop-refusal-refund-under-way = Another refund of this order is still under way.
 shop-refusal-too-many-requests = This has been asked too often for one order.
 shop-refusal-below-minimum = This sum is too small to be paid online.
 shop-refusal-provider = The payment service does not answer. Please try again.
+shop-refusal-discounted-order = This order has a discount, so its tickets go back together. To return only some, please contact us.

@@ -10,3 +10,4 @@ shop-refusal-refund-under-way = Другой возврат по этому за
 shop-refusal-too-many-requests = По этому заказу слишком много запросов.
 shop-refusal-below-minimum = Эта сумма слишком мала для оплаты онлайн.
 shop-refusal-provider = Платёжный сервис не отвечает. Повторите попытку.
+shop-refusal-discounted-order = В этом заказе есть скидка, поэтому билеты возвращаются вместе. Чтобы вернуть часть, свяжитесь с нами.

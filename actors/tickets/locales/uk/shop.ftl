@@ -10,3 +10,4 @@ shop-refusal-refund-under-way = Інше повернення за цим зам
 shop-refusal-too-many-requests = За цим замовленням забагато запитів.
 shop-refusal-below-minimum = Ця сума замала для оплати онлайн.
 shop-refusal-provider = Платіжний сервіс не відповідає. Повторіть спробу.
+shop-refusal-discounted-order = У цьому замовленні є знижка, тому квитки повертаються разом. Щоб повернути частину, зв’яжіться з нами.

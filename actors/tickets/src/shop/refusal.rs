@@ -26,6 +26,8 @@ pub enum ShopRefusal {
     HoldEnded,
     NothingToRefund,
     RefundUnderWay,
+    /// Only staff refund a part of it.
+    DiscountedOrder,
     TooManyRequests,
     Rule(TicketError),
 }

@@ -141,6 +141,9 @@ fn an_order_costs_what_a_till_takes_and_its_receipts_keep_those_sums() {
         }
         assert_eq!(sale.tenders[0].proof.as_ref().unwrap().reference, online.stripe.charges()[0].payment);
 
+        let page = format!("/shop/orders/{}", purchase.id);
+        let part = online.buyer(ANNA).post(&page, &[("do", "enquire"), ("ticket", "0")]).await;
+        assert!(part.text.contains("its tickets go back together"), "{part:?}");
         let back = arrived(&online, refund(&online, &purchase).await).await;
         assert_eq!((back.total, back.lines[0].vat), (money("4.91"), money("0.40")));
         assert_eq!(back.total, online.stripe.charges()[0].refunded());

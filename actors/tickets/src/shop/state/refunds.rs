@@ -52,6 +52,12 @@ impl Purchase {
             _ => false,
         };
         require(is_refundable, ShopRefusal::NothingToRefund)?;
+        // Otherwise a buyer could give back one ticket of "2 for 1", and keep the other at half its price.
+        let is_from_buyer = wish.by.is_empty() && wish.basis != RefundBasis::Full;
+        if is_from_buyer && self.bill.as_ref().is_some_and(|bill| bill.discount().is_positive()) {
+            let kept = self.tickets_where(|validity| !validity.is_refunded());
+            require(wish.tickets == kept, ShopRefusal::DiscountedOrder)?;
+        }
 
         if self.refunds.len() >= REFUNDS_MAX
             && let Some(oldest) = self.refunds.iter().position(|refund| refund.status != RefundStatus::Paid)
