@@ -186,7 +186,8 @@ impl TicketShop {
             success_url: format!("{order_url}?paid=1"),
             cancel_url: order_url,
         };
-        Ok(self.provider().await?.open(&new).await?)
+        let provider = self.provider().await?;
+        Ok(provider.open(&new).await?)
     }
 
     /// The buyer is often back before the webhook has come. If the provider is silent, the purchase stays as it is.

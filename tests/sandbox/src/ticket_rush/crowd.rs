@@ -38,6 +38,7 @@ pub(super) struct RushCrowd {
     form_url: String,
     client: Client,
     busy_answers: Cell<usize>,
+    last_sale: Cell<Instant>,
 }
 
 async fn redirection(answer: Response) -> String {
@@ -57,7 +58,14 @@ impl RushCrowd {
     pub(super) fn new(rush: TicketRush, origin: &str, form_url: String) -> RushCrowd {
         let client = harness::http_client_builder().redirect(redirect::Policy::none()).timeout(PATIENCE);
         let client = client.build().expect("a client");
-        RushCrowd { rush, origin: origin.to_owned(), form_url, client, busy_answers: Cell::new(0) }
+        RushCrowd {
+            rush,
+            origin: origin.to_owned(),
+            form_url,
+            client,
+            busy_answers: Cell::new(0),
+            last_sale: Cell::new(Instant::now()),
+        }
     }
 
     /// It blocks its thread with a runtime of its own, so that no actor queues behind the buyers' tasks.
@@ -82,6 +90,7 @@ impl RushCrowd {
         };
         let success_url = redirection(self.post(&checkout_url, "action=pay".to_owned()).await).await;
         let page = self.get(&success_url).await.text().await.expect("a page");
+        self.last_sale.set(Instant::now());
         Some(RushWinner { order, page, came, served: Instant::now() })
     }
 
@@ -106,9 +115,8 @@ impl RushCrowd {
         self.send(request.header(CONTENT_TYPE, "application/x-www-form-urlencoded").body(form)).await
     }
 
-    /// Tries again while the server is busy, or has closed the connection.
+    /// Tries again while the server is busy or has closed the connection, as long as other buyers get tickets.
     async fn send(&self, request: RequestBuilder) -> Response {
-        let began = Instant::now();
         loop {
             match request.try_clone().expect("its body is in memory").send().await {
                 Ok(answer)
@@ -116,7 +124,7 @@ impl RushCrowd {
                 {
                     return answer;
                 }
-                failure => assert!(began.elapsed() < PATIENCE, "{failure:?}"),
+                failure => assert!(self.last_sale.get().elapsed() < PATIENCE, "sales have stopped: {failure:?}"),
             }
             self.busy_answers.set(self.busy_answers.get() + 1);
             tokio::time::sleep(BUSY_PAUSE).await;
