@@ -3,6 +3,7 @@
 use chrono::NaiveDateTime;
 use domain::money::Money;
 use serde::{Deserialize, Serialize};
+use web::texts::Localizer;
 
 use crate::ids::ShowId;
 use crate::is_default;
@@ -57,6 +58,22 @@ impl TicketTerms {
 
     pub(crate) fn of_pass(pass: PassDetails) -> TicketTerms {
         TicketTerms { pass, ..TicketTerms::default() }
+    }
+
+    /// Returns a sentence for buyers.
+    pub(crate) fn refunds_in_words(&self, l10n: &Localizer) -> String {
+        let mut steps =
+            if self.refunds.is_empty() { vec![RefundStep { days: 0, percent: 100 }] } else { self.refunds.clone() };
+        steps.retain(|step| step.percent > 0);
+        steps.sort_by_key(|step| std::cmp::Reverse(step.days));
+        let in_words = |step: &RefundStep| {
+            let key = if step.days == 0 { "terms-until-start" } else { "terms-until-day" };
+            l10n.tr_with(key, [("percent", step.percent.into()), ("days", step.days.into())])
+        };
+        if steps.is_empty() {
+            return l10n.tr("terms-no-refunds");
+        }
+        l10n.tr_with("terms-refunds", [("steps", Vec::from_iter(steps.iter().map(in_words)).join(", ").into())])
     }
 
     /// Returns the refund in per cent, `days` calendar days before the session's day.

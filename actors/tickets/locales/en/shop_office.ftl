@@ -170,3 +170,5 @@ office-trouble-provider-fails = Requests to Stripe have failed
 office-advice-provider-fails = Buyers may be unable to pay. Try the key under “Address and payment”.
 office-trouble-mail-failed = A mail to a buyer was not sent
 office-advice-mail-failed = Check the mail server and the address, and send the tickets again.
+office-ticket-used = Used
+office-ending-payment-failed = The bank did not make the payment

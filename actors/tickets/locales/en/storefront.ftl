@@ -76,3 +76,15 @@ buy-mail-changed = Your tickets have changed. Please check the time and the seat
 buy-mail-cancelled = We are sorry: the venue has had to cancel the tickets below. You get their money back, and need not do anything.
 buy-row-and-seat = Row { $row }, seat { $seat }
 buy-mail-link = Keep this link to yourself: it opens your order without a password.
+buy-mail-tax = Of which tax
+buy-mail-returned = The tickets below were returned, and no longer admit.
+buy-subject-payment-failed = Your payment has failed
+buy-payment-failed = Your bank did not make the payment, so you have no tickets. You are welcome to order again.
+buy-ticket-used = This ticket has been used.
+terms-refunds = Refunds: { $steps }.
+terms-no-refunds = These tickets are not refundable.
+terms-until-start = { $percent } % until the start
+terms-until-day = { $percent } % until { $days ->
+        [one] the day
+       *[other] { $days } days
+    } before

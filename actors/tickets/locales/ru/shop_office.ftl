@@ -170,3 +170,5 @@ office-trouble-provider-fails = Запросы к Stripe не прошли
 office-advice-provider-fails = Возможно, покупатели не могут платить. Проверьте ключ в разделе «Адрес и оплата».
 office-trouble-mail-failed = Письмо покупателю не отправлено
 office-advice-mail-failed = Проверьте почтовый сервер и адрес и отправьте билеты ещё раз.
+office-ticket-used = Использован
+office-ending-payment-failed = Банк не провёл платёж

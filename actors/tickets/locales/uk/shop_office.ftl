@@ -170,3 +170,5 @@ office-trouble-provider-fails = Запити до Stripe не пройшли
 office-advice-provider-fails = Можливо, покупці не можуть платити. Перевірте ключ у розділі «Адреса й оплата».
 office-trouble-mail-failed = Лист покупцеві не надіслано
 office-advice-mail-failed = Перевірте поштовий сервер та адресу й надішліть квитки ще раз.
+office-ticket-used = Використаний
+office-ending-payment-failed = Банк не провів платіж

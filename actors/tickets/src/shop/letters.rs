@@ -1,13 +1,15 @@
 //! The mails to a buyer, and the tickets as a PDF.
 
 use domain::country::Currency;
+use domain::ids::ReceiptId;
 use domain::money::Money;
 use messages::v1::business::Directory;
 use pdf::{PaperFact, PaperSize, PaperTicket, TicketPaper};
 use web::qr::QrGrid;
 use web::texts::{Language, Localizer};
 
-use super::purchase::{Purchase, PurchaseLetter, PurchasedTicket, TicketValidity};
+use super::billing::PurchaseBill;
+use super::purchase::{Purchase, PurchaseLetter, PurchaseRefund, PurchasedTicket, TicketValidity};
 use super::settings::ShopSettings;
 use super::{ShopAttachment, ShopMail};
 use crate::ticket::{Ticket, TicketIssue};
@@ -121,20 +123,37 @@ impl<'a> PurchasePapers<'a> {
         joined(&[&ticket.tariff, &place_in_words(&self.l10n, ticket), &number.unwrap_or_default()], " · ")
     }
 
+    fn refund(&self, receipt: ReceiptId) -> Option<&PurchaseRefund> {
+        self.purchase.refunds.iter().find(|refund| refund.receipt == receipt)
+    }
+
+    fn sums(&self, bill: &PurchaseBill) -> Vec<String> {
+        let line = |label, amount| format!("{}: {}", self.l10n.tr(label), self.amount(amount));
+        let tax: Money = (0..self.purchase.tickets.len()).map(|index| bill.line(index).tax).sum();
+        let mut lines = Vec::from_iter(bill.discount().is_positive().then(|| line("column-discount", bill.discount())));
+        lines.push(line("total", bill.total()));
+        lines.extend(tax.is_positive().then(|| line("buy-mail-tax", tax)));
+        lines
+    }
+
     /// Lists the session, and the tickets that the letter is about.
     fn details(&self, letter: PurchaseLetter) -> String {
-        let is_concerned = |bought: &&PurchasedTicket| match (letter, bought.standing.validity) {
+        let is_concerned = |(index, bought): &(usize, &PurchasedTicket)| match (letter, bought.standing.validity) {
             (PurchaseLetter::Cancelled, validity) => validity.is_owed() || validity.is_refunded(),
-            (PurchaseLetter::Refunded { .. }, validity) => validity.is_refunded(),
+            (PurchaseLetter::Refunded(receipt), _) => {
+                self.refund(receipt).is_some_and(|refund| refund.wish.tickets.contains(index))
+            }
             (_, validity) => validity == TicketValidity::Valid,
         };
         let Some(first) = self.purchase.leading_ticket() else { return String::new() };
         let mut lines = vec![first.title.clone(), format!("{} · {}", self.starts(first), first.hall)];
-        lines.extend(self.purchase.tickets.iter().filter(is_concerned).map(|bought| self.ticket_line(bought)));
+        let concerned = self.purchase.tickets.iter().enumerate().filter(is_concerned);
+        lines.extend(concerned.map(|(_, bought)| self.ticket_line(bought)));
         if letter == PurchaseLetter::Tickets
             && let Some(bill) = &self.purchase.bill
         {
-            lines.push(format!("{}: {}", self.l10n.tr("total"), self.amount(bill.total())));
+            lines.extend(self.sums(bill));
+            lines.push(first.terms.refunds_in_words(&self.l10n));
         }
         lines.join("\n")
     }
@@ -146,7 +165,8 @@ impl<'a> PurchasePapers<'a> {
             PurchaseLetter::Changed => self.l10n.tr("buy-subject-changed"),
             PurchaseLetter::Cancelled => self.l10n.tr("buy-subject-cancelled"),
             PurchaseLetter::TooLate => self.l10n.tr("buy-subject-too-late"),
-            PurchaseLetter::Refunded { .. } => self.l10n.tr("buy-subject-refunded"),
+            PurchaseLetter::PaymentFailed => self.l10n.tr("buy-subject-payment-failed"),
+            PurchaseLetter::Refunded(_) => self.l10n.tr("buy-subject-refunded"),
         };
         match self.purchase.leading_ticket() {
             Some(ticket) => format!("{news}: {}, {}", ticket.title, self.l10n.moment(ticket.starts)),
@@ -164,8 +184,14 @@ impl<'a> PurchasePapers<'a> {
             PurchaseLetter::Changed => self.l10n.tr("buy-mail-changed"),
             PurchaseLetter::Cancelled => self.l10n.tr("buy-mail-cancelled"),
             PurchaseLetter::TooLate => self.l10n.tr("buy-too-late"),
-            PurchaseLetter::Refunded { amount } => {
-                self.l10n.tr_with("buy-refund-paid", [("amount", self.amount(amount).into())])
+            PurchaseLetter::PaymentFailed => self.l10n.tr("buy-payment-failed"),
+            PurchaseLetter::Refunded(receipt) => {
+                match self.refund(receipt).filter(|refund| refund.amount.is_positive()) {
+                    Some(refund) => {
+                        self.l10n.tr_with("buy-refund-paid", [("amount", self.amount(refund.amount).into())])
+                    }
+                    None => self.l10n.tr("buy-mail-returned"),
+                }
             }
         }
     }

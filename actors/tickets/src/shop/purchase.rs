@@ -77,6 +77,8 @@ pub enum PurchaseEnding {
     Refused(ShopRefusal),
     Expired,
     Abandoned,
+    /// A payment that was being processed did not arrive.
+    PaymentFailed,
     /// It was paid, but the seats were gone or the session was over.
     TooLate,
     /// It stands for a payment whose order a restore has lost. The buyer may have tickets, so people decide.
@@ -122,6 +124,9 @@ pub struct TicketStanding {
     pub validity: TicketValidity,
     pub changed: Option<Box<Ticket>>,
     pub new_code: Option<String>,
+    /// A gate has let its holder in.
+    #[serde(default)]
+    pub is_used: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -134,7 +139,8 @@ pub struct PurchasedTicket {
 
 impl PurchasedTicket {
     pub(super) fn new(ticket: Ticket) -> PurchasedTicket {
-        let standing = TicketStanding { validity: TicketValidity::Valid, changed: None, new_code: None };
+        let standing =
+            TicketStanding { validity: TicketValidity::Valid, changed: None, new_code: None, is_used: false };
         PurchasedTicket { ticket, issue: None, standing }
     }
 
@@ -224,9 +230,9 @@ pub enum PurchaseLetter {
     Cancelled,
     /// The payment came too late, and is on its way back.
     TooLate,
-    Refunded {
-        amount: Money,
-    },
+    PaymentFailed,
+    /// The refund with this receipt was paid.
+    Refunded(ReceiptId),
 }
 
 /// People must look at these. A text is the provider's or the mailer's own.

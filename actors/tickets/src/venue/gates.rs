@@ -42,6 +42,9 @@ impl Venue {
             self.changes.insert((home, version), grant.id);
         }
         self.log_admissions(&grant, &entries_before);
+        if let Some(sold) = self.ticket_of(&grant) {
+            self.touch_purchase(sold.issue.receipt);
+        }
     }
 
     /// A ticket counts once, however often its guest steps out. A visit that takes a seat is counted with that seat.

@@ -174,3 +174,27 @@ fn without_the_venue_the_shop_sells_only_its_own_seats_and_their_tickets_admit()
         online.close().await;
     });
 }
+
+#[test]
+fn a_buyer_reads_the_refund_terms_first_sees_which_tickets_are_used_and_hears_of_a_failed_debit() {
+    in_system(async {
+        let online = OnlineHouse::open(0, 1).await;
+        online.on_sale(THEATRE, 40).await;
+        let buyer = online.buyer(BUYER);
+        let terms = "Refunds: 100 % until 10 days before, 50 % until 5 days before, 30 % until 3 days before.";
+        assert!(buyer.get("/shop/S1/1").await.text.contains(terms));
+        let purchase = buy(&online, 2).await;
+        assert!(online.mailbox.wait(BUYER, 1).await[0].text.contains(terms));
+
+        enter(&online, &purchase, 0).await;
+        online.purchase_when(purchase.id, "it is used", |purchase| purchase.tickets[0].standing.is_used).await;
+        let page = buyer.get(&format!("/shop/orders/{}", purchase.id)).await.text;
+        assert_eq!(["has been used", "name=\"ticket\""].map(|text| page.matches(text).count()), [1, 1]);
+
+        let failing = order(&online, 1).await;
+        online.stripe.pay_delayed(&failing.checkout_url).await.unwrap();
+        online.stripe.fail_delayed(&failing.checkout_url).await.unwrap();
+        assert!(online.mailbox.wait(BUYER, 2).await[1].subject.starts_with("Your payment has failed"));
+        online.close().await;
+    });
+}

@@ -17,6 +17,7 @@ use crate::seats::SeatState;
 use crate::setup::TicketPrice;
 use crate::shop::billing::PurchaseBill;
 use crate::shop::posters::ShowPoster;
+use crate::terms::TicketTerms;
 use crate::venue::bookings::{Booking, PUBLIC_SEATS_MAX};
 use crate::wording::read_numbers;
 
@@ -77,6 +78,12 @@ pub(in crate::pages) struct TariffCounter<'a> {
 impl SeatOrderTemplate<'_> {
     fn here(&self) -> String {
         format!("{}/{}", self.front.home, self.id)
+    }
+
+    fn refund_terms(&self) -> Option<String> {
+        let setup = &self.programme.setup;
+        let session = &self.offer.session;
+        Some(TicketTerms::of_session(setup, setup.show(&session.show)?, session).refunds_in_words(&self.front.l10n))
     }
 
     /// A form that is sent twice is recognised by this.

@@ -135,6 +135,7 @@ impl OrderSheet<'_> {
             .text(l10n.tr("column-seat"), |bought| bought.current().seat_and_tariff())
             .text(l10n.tr("column-number"), |bought| ticket_number(bought).unwrap_or_default())
             .text(l10n.tr("office-state"), |bought| match bought.issue {
+                Some(_) if bought.standing.is_used && bought.code().is_some() => l10n.tr("office-ticket-used"),
                 Some(_) => variant_text(l10n, "ticket", word_of(&bought.standing.validity)),
                 None => l10n.tr("office-ticket-unissued"),
             })

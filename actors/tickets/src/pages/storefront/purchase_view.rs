@@ -150,6 +150,7 @@ impl PurchaseTemplate<'_> {
             PurchaseStatus::Ended(_) if self.purchase.payment.is_some() => Warning(self.tr("buy-too-late")),
             PurchaseStatus::Ended(PurchaseEnding::Refused(refusal)) => Warning(refusal.message(&self.front.l10n)),
             PurchaseStatus::Ended(PurchaseEnding::Abandoned) => Plain(self.tr("buy-abandoned")),
+            PurchaseStatus::Ended(PurchaseEnding::PaymentFailed) => Warning(self.tr("buy-payment-failed")),
             PurchaseStatus::Ended(_) => Warning(self.tr("buy-expired")),
         })
     }
@@ -230,8 +231,13 @@ impl PurchaseTemplate<'_> {
         (0..self.purchase.tickets.len()).any(|index| admitting_code(self.purchase, index).is_some())
     }
 
+    fn is_returnable(&self, index: &usize) -> bool {
+        admitting_code(self.purchase, *index).is_some() && !self.purchase.tickets[*index].standing.is_used
+    }
+
     fn may_refund(&self) -> bool {
-        self.guests_may_refund && self.has_codes() && !self.purchase.refunds.iter().any(PurchaseRefund::is_under_way)
+        let has_returnable = (0..self.purchase.tickets.len()).any(|index| self.is_returnable(&index));
+        self.guests_may_refund && has_returnable && !self.purchase.refunds.iter().any(PurchaseRefund::is_under_way)
     }
 
     fn issued_tickets(&self) -> Vec<ShownTicket<'_>> {
@@ -242,6 +248,7 @@ impl PurchaseTemplate<'_> {
             let code = admitting_code(self.purchase, index);
             let remark = match bought.standing.validity {
                 TicketValidity::Valid if code.is_none() => Some(self.tr("buy-ticket-being-refunded")),
+                TicketValidity::Valid if bought.standing.is_used => Some(self.tr("buy-ticket-used")),
                 TicketValidity::Valid => bought.standing.new_code.as_ref().map(|_| self.tr("buy-ticket-replaced")),
                 other => Some(self.tr(&format!("buy-ticket-{}", word_of(&other).replace('_', "-")))),
             };

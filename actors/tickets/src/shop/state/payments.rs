@@ -97,9 +97,13 @@ impl ShopState {
                 purchase.provider_answered(now + SLOW_POLL_INTERVAL);
             }
             CheckoutState::Ended => {
+                let was_processing = purchase.checkout_phase == CheckoutPhase::Processing;
                 purchase.checkout_phase = CheckoutPhase::Closed;
                 purchase.provider_answered(now);
-                if purchase.is_open() {
+                if was_processing {
+                    self.end(purchase, PurchaseEnding::PaymentFailed, now);
+                    purchase.progress.letters.push(PurchaseLetter::PaymentFailed);
+                } else if purchase.is_open() {
                     self.end(purchase, PurchaseEnding::Expired, now);
                 }
             }

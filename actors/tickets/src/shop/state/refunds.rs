@@ -203,9 +203,7 @@ impl Purchase {
         for line in &refund.lines {
             self.tickets[line.index].standing.validity = TicketValidity::RefundedOnline;
         }
-        if refund.amount.is_positive() {
-            self.progress.letters.push(PurchaseLetter::Refunded { amount: refund.amount });
-        }
+        self.progress.letters.push(PurchaseLetter::Refunded(refund.receipt));
         let credit = self.unused_outside();
         let lasting =
             self.trouble.take().filter(|it| matches!(it, PurchaseTrouble::Disputed | PurchaseTrouble::MailFailed(_)));

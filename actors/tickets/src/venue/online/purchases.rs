@@ -175,6 +175,7 @@ impl Venue {
             validity,
             changed: (ticket != bought.ticket).then(|| Box::new(ticket)),
             new_code: sold.new_codes.last().map(|_| sold.issue.code.clone()),
+            is_used: !self.scans(bought.ticket.grant.id).is_empty(),
         }
     }
 }
