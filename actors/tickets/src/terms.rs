@@ -1,6 +1,6 @@
 //! The terms of a sale, which a ticket keeps whatever the manager changes later.
 
-use chrono::NaiveDateTime;
+use chrono::{NaiveDateTime, TimeDelta};
 use domain::money::Money;
 use serde::{Deserialize, Serialize};
 use web::texts::Localizer;
@@ -9,6 +9,9 @@ use crate::ids::ShowId;
 use crate::is_default;
 use crate::programme::Session;
 use crate::setup::{PassDetails, Show, VenueSetup};
+
+/// A guest need not accept a longer delay, nor any earlier start.
+const DELAY_MAX: TimeDelta = TimeDelta::minutes(30);
 
 /// From `days` calendar days before the session's day, `percent` is refunded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -58,6 +61,10 @@ impl TicketTerms {
 
     pub(crate) fn of_pass(pass: PassDetails) -> TicketTerms {
         TicketTerms { pass, ..TicketTerms::default() }
+    }
+
+    pub(crate) fn allows_start(&self, starts: NaiveDateTime) -> bool {
+        self.starts.is_none_or(|printed| (printed..=printed + DELAY_MAX).contains(&starts))
     }
 
     /// Returns a sentence for buyers.

@@ -53,7 +53,7 @@ use agents::{AgentSale, AgentTokens};
 use bookings::Booking;
 use claims::SeatClaim;
 pub use marks::Holdings;
-use online::{OnlineHold, OnlineRecord, ShopLine};
+use online::{OnlineHold, ShopLine, ShopRecord};
 use orders::ObeyedOrder;
 use passes::VisitTable;
 use receipts::ReceiptJob;
@@ -141,7 +141,7 @@ pub struct Venue {
     ordered_states: RecordTable<SessionId, u64>,
     agents: SingleRecord<AgentTokens>,
     agent_sales: RecordTable<Uuid, AgentSale>,
-    online: SingleRecord<OnlineRecord>,
+    online: SingleRecord<ShopRecord>,
     online_holds: RecordTable<Uuid, OnlineHold>,
     /// These are copies of what the online shop has issued.
     purchases: RecordTable<Uuid, Purchase>,

@@ -88,3 +88,4 @@ terms-until-day = { $percent } % until { $days ->
         [one] the day
        *[other] { $days } days
     } before
+terms-rescheduled = If the change does not suit you, you can return the tickets for all your money.

@@ -85,3 +85,4 @@ terms-refunds = Возврат: { $steps }.
 terms-no-refunds = Эти билеты невозвратные.
 terms-until-start = { $percent } % до начала
 terms-until-day = { $percent } % не позднее чем за { $days } дн.
+terms-rescheduled = Если изменение вам не подходит, билеты можно вернуть за полную стоимость.

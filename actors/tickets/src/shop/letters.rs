@@ -153,7 +153,12 @@ impl<'a> PurchasePapers<'a> {
             && let Some(bill) = &self.purchase.bill
         {
             lines.extend(self.sums(bill));
-            lines.push(first.terms.refunds_in_words(&self.l10n));
+        }
+        if let Some(printed) = first.terms.starts.filter(|printed| *printed != first.starts) {
+            lines.push(format!("{}: {}", self.l10n.tr("found-moved-from"), self.l10n.moment(printed)));
+        }
+        if matches!(letter, PurchaseLetter::Tickets | PurchaseLetter::Changed) {
+            lines.extend(self.purchase.refund_terms(&self.l10n));
         }
         lines.join("\n")
     }
@@ -198,6 +203,14 @@ impl<'a> PurchasePapers<'a> {
 }
 
 impl Purchase {
+    /// Says what a return would bring, as long as a ticket is valid.
+    pub(crate) fn refund_terms(&self, l10n: &Localizer) -> Option<String> {
+        let bought = self.tickets.iter().find(|bought| bought.standing.validity == TicketValidity::Valid)?;
+        let terms = &bought.ticket.terms;
+        let is_as_sold = terms.allows_start(bought.current().starts) && terms.show == bought.current().terms.show;
+        Some(if is_as_sold { terms.refunds_in_words(l10n) } else { l10n.tr("terms-rescheduled") })
+    }
+
     /// Returns the ticket that speaks for the session. A refunded one no longer follows its changes.
     pub(crate) fn leading_ticket(&self) -> Option<&Ticket> {
         self.tickets.iter().min_by_key(|bought| bought.standing.validity.is_refunded()).map(PurchasedTicket::current)

@@ -25,7 +25,7 @@ use mirroring::MirrorProgress;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub(super) struct OnlineRecord {
+pub(super) struct ShopRecord {
     /// This till makes the receipts of online sales.
     pub(super) till: Option<TillId>,
     /// It is 0 until the first report, and again after a restore.

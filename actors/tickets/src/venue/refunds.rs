@@ -24,8 +24,6 @@ use crate::wire::{ReceiptNeeds, RefundShare};
 
 /// A cashier has this long to put a slip right, even if the session has begun.
 const SLIP_GRACE: TimeDelta = TimeDelta::minutes(15);
-/// A guest need not accept a longer delay, nor any earlier start.
-const DELAY_MAX: TimeDelta = TimeDelta::minutes(30);
 /// A supervisor's permission lasts this long. The gates refuse the ticket meanwhile.
 const EXCUSE_LIFETIME: TimeDelta = TimeDelta::minutes(30);
 
@@ -81,10 +79,9 @@ impl Venue {
 
     /// Returns whether the session is no longer what the guest has bought.
     fn is_rescheduled(&self, SoldTicket { ticket, .. }: &SoldTicket) -> bool {
-        let Some(printed) = ticket.terms.starts else { return false };
         let is_other_show =
             self.setup.show(&ticket.title).is_some_and(|show| ![0, show.id].contains(&ticket.terms.show));
-        is_other_show || !(printed..=printed + DELAY_MAX).contains(&ticket.starts)
+        is_other_show || !ticket.terms.allows_start(ticket.starts)
     }
 
     fn is_blameless(&self, sold: &SoldTicket) -> bool {

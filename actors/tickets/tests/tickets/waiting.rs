@@ -75,6 +75,9 @@ fn free_seats_go_to_the_first_who_fits_and_on_to_the_next() {
         assert_eq!(house.count(1, Free).await, 0);
         shows(&house, &boris, "number 2 in line").await;
 
+        // Those who wait for a tariff that is gone keep their turn.
+        house.change_setup(|setup| setup.prices.retain(|price| price.tariff != "Adult")).await;
+        house.mirrored().await;
         house.pass(61).await;
         shows(&house, &boris, "Seats are held for you").await;
         shows(&house, &anna, "not paid for in time").await;

@@ -7,7 +7,7 @@ use web::texts::Localizer;
 
 use crate::VenueTime;
 use crate::plan::SeatNo;
-use crate::programme::Session;
+use crate::programme::{Programme, Session};
 use crate::seats::{SeatMap, SeatState};
 use crate::shop::mirror::VenueMirror;
 use crate::shop::purchase::{NewPurchase, Purchase, PurchaseEnding, PurchaseStatus, SeatWish, TicketBuyer};
@@ -172,6 +172,20 @@ impl WaitingGuest {
         // The clocks of two processes may differ.
         let joined_ms = line.last().map_or(self.joined_ms, |last| self.joined_ms.max(last.joined_ms + 1));
         Ok(WaitingGuest { joined_ms, ..self })
+    }
+
+    /// The usual tariff stands in for one that is gone, and any zone for a zone, so that the guest keeps their turn.
+    pub(super) fn follow_programme(&mut self, programme: &Programme, session: &Session) {
+        let SeatWish { zone, tariffs, .. } = &mut self.wish;
+        let zones = programme.halls.get(&session.hall).map_or(&[][..], |hall| &hall.zones);
+        if !zones.contains(zone) {
+            zone.clear();
+        }
+        let wanted = zones.iter().filter(|name| zone.is_empty() || *name == zone);
+        let prices = Vec::from_iter(wanted.flat_map(|name| programme.setup.public_tariffs(&session.scale, name)));
+        for (tariff, _) in tariffs.iter_mut().filter(|(tariff, _)| prices.iter().all(|price| price.tariff != *tariff)) {
+            tariff.clear();
+        }
     }
 
     pub(super) fn offer(&self, session: &Session, usual_minutes: u32, now: VenueTime) -> NewPurchase {

@@ -92,7 +92,8 @@ impl TicketShop {
         }
 
         let minutes = self.settings.current().await?.settings.venue(store).offer_minutes;
-        let line = stored::line(&self.database.reader, store, id).await?;
+        let mut line = stored::line(&self.database.reader, store, id).await?;
+        line.iter_mut().for_each(|guest| guest.follow_programme(&mirror.programme, session));
         let mut line = line.iter();
         while let Some(guest) = next_in_turn(&mut line, &mut memory.misfits, mirror, &map, now) {
             match self.make_offer(guest, guest.offer(session, minutes, now)).await {

@@ -17,7 +17,8 @@ fn buyers_are_told_of_a_move_and_a_cancelled_session_stays_owed_until_the_provid
         online.mailbox.wait(BUYER, 1).await;
         post(&admin, "/tickets/calendar", "do=change&sessions=1&minutes=75").await.unwrap();
         online.mailbox.wait(BUYER, 2).await;
-        assert!(online.mailbox.to(BUYER)[1].text.contains("15:15"));
+        let news = &online.mailbox.to(BUYER)[1].text;
+        assert!(["15:15", "14:00", "for all your money"].iter().all(|part| news.contains(part)), "{news}");
 
         let paying = order(&online, 1).await;
         online.stripe.pay_delayed(&paying.checkout_url).await.unwrap();
