@@ -91,6 +91,10 @@ impl ShopError {
                 HttpError::against_rules(l10n.tr("shop-refusal-below-minimum"))
             }
             ShopError::Provider(_) => HttpError::busy(l10n.tr("shop-refusal-provider")),
+            ShopError::Database(DbErr::ConnectionAcquire(error)) => {
+                tracing::warn!(%error, "no connection to the database for the shop");
+                HttpError::busy(Busy.message(l10n))
+            }
             ShopError::Database(error) => HttpError::internal(error),
         }
     }

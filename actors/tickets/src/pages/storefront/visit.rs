@@ -122,12 +122,13 @@ impl ShopVisit {
         request: &HttpRequest,
         store: &str,
     ) -> Result<ShopVisit, HttpError> {
-        let active = shop.settings.current().await.map_err(HttpError::internal)?;
+        let l10n = crate::localizer(Language::of(request)).for_page();
+        let active = shop.settings.current().await.map_err(|error| ShopError::from(error).http_error(&l10n))?;
         let directory = shop.clock.directory();
         let contact = active.settings.contact.clone();
         let terms_url = active.settings.terms_url.clone();
         let front = VenueFront {
-            l10n: crate::localizer(Language::of(request)).for_page(),
+            l10n,
             name: directory.store_name(store).to_owned(),
             address: directory.stores.get(store).map(|store| store.address.clone()).unwrap_or_default(),
             currency: directory.currency(),
