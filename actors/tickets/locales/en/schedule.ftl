@@ -59,6 +59,6 @@ bad-none-chosen = Tick at least one session.
 bad-session-gone = One of these sessions has been deleted.
 bad-session-over = The session of { $name } is over or cancelled.
 bad-session-sold = The session of { $name } has had tickets or has reservations. Cancel it instead.
-bad-session-held = A till holds seats for { $name }. Take the session off sale, and try again when the tills have given them back.
+bad-session-held = A till holds seats for { $name }, or the online shop does. Take the session off sale, and try again when they are given back.
 bad-hall-lacks = The other hall lacks seats that guests have for { $name } ({ $count }): { $given }. Exchange those tickets first.
 bad-sales-late = Sales would open only after the session of { $name }.

@@ -172,3 +172,6 @@ office-trouble-mail-failed = A mail to a buyer was not sent
 office-advice-mail-failed = Check the mail server and the address, and send the tickets again.
 office-ticket-used = Used
 office-ending-payment-failed = The bank did not make the payment
+office-ending-session-cancelled = The session was cancelled first
+office-trouble-refunded-beyond-tickets = Stripe has refunded tickets that were already returned
+office-advice-refunded-beyond-tickets = No receipt shows this sum. Check whether the buyer has been paid twice.

@@ -89,3 +89,4 @@ terms-until-day = { $percent } % until { $days ->
        *[other] { $days } days
     } before
 terms-rescheduled = If the change does not suit you, you can return the tickets for all your money.
+buy-begun = Has begun

@@ -177,7 +177,7 @@ session-history-none = It has always been free.
 session-bookings = Reservations
 session-changes = Change the session
 session-cancel = Cancel the session
-session-cancel-sure = The tickets will admit nobody, and tills will refund them in full. This cannot be undone.
+session-cancel-sure = The tickets will admit nobody. Online buyers get a mail and all their money at once, and tills will refund the others in full. This cannot be undone.
 
 ## Set-up
 setup-title = Shows and prices
@@ -274,7 +274,7 @@ verdict-daily-limit = The pass has had all its visits for today.
 gate-party = Admit the whole party
 gate-undo = Undo the scan
 pass-holder = Holder
-found-moved-from = Sold for
+found-moved-from = Moved from
 sales-replace = Give it a new code
 sales-replace-sure = The old code will never admit again. Then print a copy of the ticket at a till.
 owed-title = Refunds owed

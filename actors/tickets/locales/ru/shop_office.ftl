@@ -172,3 +172,6 @@ office-trouble-mail-failed = Письмо покупателю не отправ
 office-advice-mail-failed = Проверьте почтовый сервер и адрес и отправьте билеты ещё раз.
 office-ticket-used = Использован
 office-ending-payment-failed = Банк не провёл платёж
+office-ending-session-cancelled = Сеанс отменили до оплаты
+office-trouble-refunded-beyond-tickets = Stripe вернул деньги за уже возвращённые билеты
+office-advice-refunded-beyond-tickets = Этой суммы нет ни в одном чеке. Проверьте, не получил ли покупатель деньги дважды.

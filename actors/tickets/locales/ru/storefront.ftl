@@ -86,3 +86,4 @@ terms-no-refunds = Эти билеты невозвратные.
 terms-until-start = { $percent } % до начала
 terms-until-day = { $percent } % не позднее чем за { $days } дн.
 terms-rescheduled = Если изменение вам не подходит, билеты можно вернуть за полную стоимость.
+buy-begun = Уже идёт

@@ -172,3 +172,6 @@ office-trouble-mail-failed = Лист покупцеві не надіслано
 office-advice-mail-failed = Перевірте поштовий сервер та адресу й надішліть квитки ще раз.
 office-ticket-used = Використаний
 office-ending-payment-failed = Банк не провів платіж
+office-ending-session-cancelled = Сеанс скасували до оплати
+office-trouble-refunded-beyond-tickets = Stripe повернув гроші за вже повернені квитки
+office-advice-refunded-beyond-tickets = Цієї суми немає в жодному чеку. Перевірте, чи не отримав покупець гроші двічі.

@@ -86,3 +86,4 @@ terms-no-refunds = Ці квитки не повертаються.
 terms-until-start = { $percent } % до початку
 terms-until-day = { $percent } % не пізніше ніж за { $days } дн.
 terms-rescheduled = Якщо зміна вам не підходить, квитки можна повернути за повну вартість.
+buy-begun = Уже триває

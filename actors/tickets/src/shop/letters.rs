@@ -138,8 +138,10 @@ impl<'a> PurchasePapers<'a> {
 
     /// Lists the session, and the tickets that the letter is about.
     fn details(&self, letter: PurchaseLetter) -> String {
+let last_wish = self.purchase.refunds.last().map(|refund| &refund.wish);
         let is_concerned = |(index, bought): &(usize, &PurchasedTicket)| match (letter, bought.standing.validity) {
-            (PurchaseLetter::Cancelled, validity) => validity.is_owed() || validity.is_refunded(),
+            (PurchaseLetter::Cancelled, validity) => validity.is_owed() || last_wish.is_some_and(|wish| wish.is_by_shop() && wish.tickets.contains(index)),
+(PurchaseLetter::RefundFailed, _) => last_wish.is_some_and(|wish| wish.tickets.contains(index)),
             (PurchaseLetter::Refunded(receipt), _) => {
                 self.refund(receipt).is_some_and(|refund| refund.wish.tickets.contains(index))
             }
@@ -171,7 +173,7 @@ impl<'a> PurchasePapers<'a> {
             PurchaseLetter::Cancelled => self.l10n.tr("buy-subject-cancelled"),
             PurchaseLetter::TooLate => self.l10n.tr("buy-subject-too-late"),
             PurchaseLetter::PaymentFailed => self.l10n.tr("buy-subject-payment-failed"),
-            PurchaseLetter::Refunded(_) => self.l10n.tr("buy-subject-refunded"),
+            PurchaseLetter::Refunded(_) | PurchaseLetter::RefundFailed => self.l10n.tr("buy-subject-refunded"),
         };
         match self.purchase.leading_ticket() {
             Some(ticket) => format!("{news}: {}, {}", ticket.title, self.l10n.moment(ticket.starts)),
@@ -190,6 +192,7 @@ impl<'a> PurchasePapers<'a> {
             PurchaseLetter::Cancelled => self.l10n.tr("buy-mail-cancelled"),
             PurchaseLetter::TooLate => self.l10n.tr("buy-too-late"),
             PurchaseLetter::PaymentFailed => self.l10n.tr("buy-payment-failed"),
+PurchaseLetter::RefundFailed => self.l10n.tr("buy-refund-failed"),
             PurchaseLetter::Refunded(receipt) => {
                 match self.refund(receipt).filter(|refund| refund.amount.is_positive()) {
                     Some(refund) => {

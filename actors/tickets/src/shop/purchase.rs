@@ -77,6 +77,7 @@ pub enum PurchaseEnding {
     Refused(ShopRefusal),
     Expired,
     Abandoned,
+    SessionCancelled,
     /// A payment that was being processed did not arrive.
     PaymentFailed,
     /// It was paid, but the seats were gone or the session was over.
@@ -176,6 +177,10 @@ pub struct RefundWish {
     pub by: String,
 }
 
+impl RefundWish {
+pub(crate) fn is_by_shop(&self) -> bool { self.basis == RefundBasis::Full && self.by.is_empty() }
+}
+
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum RefundStatus {
@@ -231,6 +236,7 @@ pub enum PurchaseLetter {
     /// The payment came too late, and is on its way back.
     TooLate,
     PaymentFailed,
+    RefundFailed,
     /// The refund with this receipt was paid.
     Refunded(ReceiptId),
 }
@@ -245,6 +251,8 @@ pub enum PurchaseTrouble {
     RefundRefused(TicketError),
     /// This much went back at the provider's own pages, and the tickets still admit. It counts towards the next refund.
     RefundedOutside(Money),
+    /// The same, but no ticket is left that the sum could be for.
+    RefundedBeyondTickets(Money),
     Disputed,
     /// The shop goes on trying.
     ProviderFails(String),
@@ -314,6 +322,15 @@ impl Purchase {
 
     pub fn granted_refund(&self) -> Option<&PurchaseRefund> {
         self.refunds.iter().find(|refund| refund.status == RefundStatus::Granted)
+    }
+
+    /// Returns whether the last refund came to nothing, and a till has not paid for its tickets since.
+    pub(crate) fn has_unmet_refund(&self) -> bool {
+        let Some(PurchaseRefund { wish, status: RefundStatus::Failed | RefundStatus::Refused(_), .. }) = self.refunds.last() else {
+            return false;
+        };
+        let mut tickets = wish.tickets.iter().filter_map(|index| self.tickets.get(*index));
+        wish.tickets.is_empty() || tickets.any(|bought| !bought.standing.validity.is_refunded())
     }
 
     pub(crate) fn amount_of(&self, lines: &[RefundedTicket]) -> Money {

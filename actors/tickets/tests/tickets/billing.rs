@@ -79,7 +79,7 @@ fn ticket_number(purchase: &Purchase, index: usize) -> String {
 }
 
 /// Waits until the head office has this receipt.
-async fn arrived(online: &OnlineHouse, uid: ReceiptId) -> Receipt {
+pub(crate) async fn arrived(online: &OnlineHouse, uid: ReceiptId) -> Receipt {
     let read = async || {
         let select = db::sql("SELECT body FROM receipt WHERE uid = $1", [uid.0.into()]);
         let body: Option<Vec<u8>> = select.fetch_value(&online.office_database().reader).await.unwrap();

@@ -53,7 +53,7 @@ impl Purchase {
         };
         require(is_refundable, ShopRefusal::NothingToRefund)?;
         // Otherwise a buyer could give back one ticket of "2 for 1", and keep the other at half its price.
-        let is_from_buyer = wish.by.is_empty() && wish.basis != RefundBasis::Full;
+        let is_from_buyer = wish.by.is_empty() && !wish.is_by_shop();
         if is_from_buyer && self.bill.as_ref().is_some_and(|bill| bill.discount().is_positive()) {
             let kept = self.tickets_where(|validity| !validity.is_refunded());
             require(wish.tickets == kept, ShopRefusal::DiscountedOrder)?;
@@ -125,6 +125,7 @@ impl Purchase {
     }
 
     pub(super) fn take_standings(&mut self, standings: Vec<TicketStanding>, now: VenueTime) {
+        let had_unmet_refund = self.has_unmet_refund();
         let mut letter = None;
         let mut is_changed = false;
         for (bought, standing) in self.tickets.iter_mut().zip(standings) {
@@ -140,6 +141,9 @@ impl Purchase {
             } else if is_other && bought.code().is_some() {
                 letter.get_or_insert(PurchaseLetter::Changed);
             }
+        }
+        if had_unmet_refund && !self.has_unmet_refund() {
+            self.trouble.take_if(|trouble| matches!(trouble, PurchaseTrouble::RefundFailed(_) | PurchaseTrouble::RefundRefused(_)));
         }
         self.progress.letters.extend(letter);
         self.progress.is_venue_due = true;
@@ -184,7 +188,7 @@ impl Purchase {
             self.trouble = Some(PurchaseTrouble::RefundFailed(String::new()));
         }
         if has_grown && self.unused_outside().is_positive() {
-            self.trouble = Some(PurchaseTrouble::RefundedOutside(self.unused_outside()));
+            self.trouble = self.outside_trouble();
             self.tell_venue();
             let refunded = self.paid_refunds().map(|refund| refund.amount).sum::<Money>() + self.unused_outside();
             if self.payment.as_ref().is_some_and(|payment| refunded >= payment.amount) {
@@ -197,6 +201,12 @@ impl Purchase {
         (self.refunded_outside - self.paid_refunds().map(|refund| refund.paid_outside).sum()).max(Money::ZERO)
     }
 
+    fn outside_trouble(&self) -> Option<PurchaseTrouble> {
+        let credit = Some(self.unused_outside()).filter(|credit| credit.is_positive())?;
+        let has_tickets = self.tickets.iter().any(|bought| !bought.standing.validity.is_refunded());
+        Some(if has_tickets { PurchaseTrouble::RefundedOutside(credit) } else { PurchaseTrouble::RefundedBeyondTickets(credit) })
+    }
+
     fn finish_refund(&mut self, now: VenueTime) {
         let Some(refund) = self.refunds.last_mut() else { return };
         refund.status = RefundStatus::Paid;
@@ -204,10 +214,9 @@ impl Purchase {
             self.tickets[line.index].standing.validity = TicketValidity::RefundedOnline;
         }
         self.progress.letters.push(PurchaseLetter::Refunded(refund.receipt));
-        let credit = self.unused_outside();
         let lasting =
             self.trouble.take().filter(|it| matches!(it, PurchaseTrouble::Disputed | PurchaseTrouble::MailFailed(_)));
-        self.trouble = lasting.or(credit.is_positive().then_some(PurchaseTrouble::RefundedOutside(credit)));
+        self.trouble = lasting.or(self.outside_trouble());
         self.provider_answered(now);
         self.tell_venue();
     }
@@ -216,6 +225,7 @@ impl Purchase {
         let refund = self.refunds.iter_mut().find(|refund| refund.receipt == receipt);
         if let Some(refund) = refund.filter(|refund| refund.status == RefundStatus::Granted) {
             refund.status = RefundStatus::Failed;
+self.progress.letters.push(PurchaseLetter::RefundFailed);
             self.trouble = Some(PurchaseTrouble::RefundFailed(reason));
             self.tell_venue();
         }

@@ -73,7 +73,7 @@ impl ShopLedger {
             let Some(purchase) = self.purchases.get_mut(&id).filter(|purchase| purchase.is_open()) else { continue };
             purchase.progress.provider_ms = 0;
             purchase.progress.revision += 1;
-            state.end(purchase, PurchaseEnding::Expired, now);
+            state.end(purchase, PurchaseEnding::SessionCancelled, now);
         }
         let is_over = |purchase: &Purchase| matches!(purchase.status, PurchaseStatus::Ended(_));
         let holds = report.holds.into_iter().chain(report.void_holds);

@@ -159,11 +159,10 @@ impl Venue {
     fn standing_of(&self, bought: &PurchasedTicket) -> TicketStanding {
         let sold = self.tickets.get(&bought.ticket.grant.id).filter(|_| !bought.standing.validity.is_refunded());
         let Some(sold) = sold else { return bought.standing.clone() };
-        let is_cancelled = self.sessions.get(&sold.ticket.grant.session).is_some_and(|session| session.is_cancelled);
         let validity = match (sold.refunded_by, sold.bar) {
             (Some(SHOP), _) => TicketValidity::RefundedOnline,
             (Some(_), _) => TicketValidity::ReturnedAtVenue,
-            _ if is_cancelled => TicketValidity::SessionCancelled,
+            _ if self.is_for_cancelled_session(sold) => TicketValidity::SessionCancelled,
             (_, Some(BarReason::Conflict)) => TicketValidity::SeatLost,
             (_, Some(_)) => TicketValidity::Blocked,
             (_, None) => TicketValidity::Valid,

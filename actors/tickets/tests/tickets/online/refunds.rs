@@ -70,3 +70,30 @@ fn a_refund_at_the_providers_pages_voids_the_tickets_or_is_shown_and_is_not_paid
         online.close().await;
     });
 }
+
+#[test]
+fn a_failed_refund_is_told_to_the_buyer_and_its_alarm_ends_when_a_till_has_paid() {
+    in_system(async {
+        let online = OnlineHouse::open(1, 0).await;
+        let admin = Visitor::admin_of(&online.chain, &online.store).await;
+        online.on_sale(RED, 120).await;
+        let purchase = buy(&online, 1).await;
+        let sale = crate::billing::arrived(&online, purchase.receipt).await;
+        online.stripe.set_refunds(RefundMode::Refuse);
+        post(&admin, "/tickets/calendar", "do=cancel&sessions=1").await.unwrap();
+        assert!(online.mailbox.wait(BUYER, 3).await.iter().any(|mail| mail.text.contains("could not pay your refund")));
+        online.purchase_when(purchase.id, "all know", |it| it.trouble.is_some() && it.venue_turn().is_none()).await;
+
+        let ticket = purchase.tickets[0].ticket.grant.id;
+        online.venue(move |venue, now| venue.excuse(ticket, "admin", now)).await.unwrap();
+        assert_eq!(online.refund(1, &sale, 1).await, Ok(sale.total));
+        online.purchase_when(purchase.id, "the alarm ends", |purchase| purchase.trouble.is_none()).await;
+        assert!(!online.buyer(BUYER).get(&format!("/shop/orders/{}", purchase.id)).await.text.contains("could not pay"));
+
+        online.stripe.set_refunds(RefundMode::Succeed);
+        online.stripe.refund_at_dashboard(&charge(&online, purchase.id).payment, sale.total).await.unwrap();
+        let twice = Some(PurchaseTrouble::RefundedBeyondTickets(sale.total));
+        online.purchase_when(purchase.id, "people are told", |purchase| purchase.trouble == twice).await;
+        online.close().await;
+    });
+}
