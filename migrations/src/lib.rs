@@ -112,6 +112,7 @@ impl MigratorTrait for ServerMigrator {
             Box::new(restaurant::m20261231_online_orders::Migration),
             Box::new(tickets::m20270101_chain_tickets::Migration),
             Box::new(tickets::m20270101_ticket_shop::Migration),
+            Box::new(tickets::m20270101_ticket_channels::Migration),
         ]
     }
 }
@@ -159,7 +160,11 @@ pub struct TicketsMigrator;
 
 impl MigratorTrait for TicketsMigrator {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
-        vec![Box::new(tickets::m20261226_tickets::Migration), Box::new(tickets::m20270101_ticket_entries::Migration)]
+        vec![
+            Box::new(tickets::m20261226_tickets::Migration),
+            Box::new(tickets::m20270101_ticket_entries::Migration),
+            Box::new(tickets::m20270101_ticket_channels::Migration),
+        ]
     }
 }
 

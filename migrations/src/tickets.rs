@@ -2,6 +2,7 @@
 
 pub(crate) mod m20261226_tickets;
 pub(crate) mod m20270101_chain_tickets;
+pub(crate) mod m20270101_ticket_channels;
 pub(crate) mod m20270101_ticket_entries;
 pub(crate) mod m20270101_ticket_shop;
 

@@ -16,7 +16,7 @@ impl MigrationTrait for Migration {
 const STATEMENTS: [&str; 7] = [
     "CREATE TABLE ticket_entry (store TEXT NOT NULL, id TEXT NOT NULL, kind TEXT NOT NULL, \
      business_day DATE NOT NULL, session BIGINT NOT NULL, tariff TEXT NOT NULL, count BIGINT NOT NULL, \
-     amount BIGINT NOT NULL, tax BIGINT NOT NULL, channel TEXT NOT NULL DEFAULT '', PRIMARY KEY (id, store))",
+     amount BIGINT NOT NULL, tax BIGINT NOT NULL, PRIMARY KEY (id, store))",
     "CREATE INDEX ticket_entry_day ON ticket_entry (business_day, store)",
     "CREATE INDEX ticket_entry_session ON ticket_entry (session, store)",
     "CREATE TABLE ticket_session (store TEXT NOT NULL, id BIGINT NOT NULL, business_day DATE NOT NULL, \

@@ -22,7 +22,7 @@ const TABLES: [&str; 5] = [
      id TEXT NOT NULL, kind TEXT NOT NULL, business_day TEXT NOT NULL, tax BIGINT, at TEXT NOT NULL, \
      count BIGINT NOT NULL, has_seat BIGINT, session BIGINT NOT NULL, seat BIGINT, till BIGINT, series BIGINT, \
      number BIGINT, title TEXT, certificate TEXT, hall TEXT, starts TEXT, section TEXT, row_label TEXT, \
-     seat_label TEXT, tariff TEXT NOT NULL, price BIGINT, amount BIGINT NOT NULL, channel TEXT NOT NULL DEFAULT '')",
+     seat_label TEXT, tariff TEXT NOT NULL, price BIGINT, amount BIGINT NOT NULL)",
     // An id or a capacity of 0 is not known.
     "CREATE TABLE ticket_session (id INTEGER PRIMARY KEY, business_day TEXT NOT NULL, starts TEXT NOT NULL, \
      title TEXT NOT NULL, hall TEXT NOT NULL, show_id BIGINT NOT NULL, hall_id BIGINT NOT NULL, \
@@ -51,8 +51,7 @@ const INDEXES: [&str; 7] = [
 pub const EARLIER_ENTRIES: &str = "SELECT rowid AS position, random() AS mark, \
     printf('%s %d-%d %s', iif(count > 0, 'sale', 'refund'), series, number, \
     MAX(iif(count > 0, at, '')) OVER (PARTITION BY series, number, session, seat ORDER BY rowid)) AS id, \
-    iif(count > 0, 'sale', 'refund') AS kind, substr(at, 1, 10) AS business_day, NULL AS tax, *, \
-    '' AS channel FROM sale";
+    iif(count > 0, 'sale', 'refund') AS kind, substr(at, 1, 10) AS business_day, NULL AS tax, * FROM sale";
 
 /// Reads the sessions that the earlier table names.
 pub const EARLIER_SESSIONS: &str = "SELECT session AS id, date(starts, '-6 hours') AS business_day, \

@@ -85,7 +85,7 @@ impl TicketPeriod<'_> {
                 sessions AS NOT MATERIALIZED (SELECT '' AS store, * FROM ticket_session)"
                 .to_owned(),
             None => format!(
-                "entries AS (SELECT '' AS store, * FROM ({EARLIER_ENTRIES})),
+                "entries AS (SELECT '' AS store, *, '' AS channel FROM ({EARLIER_ENTRIES})),
                 sessions AS (SELECT '' AS store, * FROM ({EARLIER_SESSIONS}))"
             ),
         })
