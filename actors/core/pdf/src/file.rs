@@ -10,7 +10,7 @@ use pdf_writer::{Content, Filter, Finish, Name, Pdf, Rect, Ref, Str, TextStr};
 use subsetter::GlyphRemapper;
 use typeface::{FontWeight, Glyph, Typeface};
 
-use crate::layout::{LaidOutPage, PlacedCode};
+use crate::layout::{LaidOutPage, PlacedCode, PlacedText};
 use crate::{PaperSize, PdfError};
 
 /// PDF measures glyphs in thousandths of the font's size.
@@ -20,6 +20,11 @@ const CAP_HEIGHT: f32 = 729.0;
 const STEM_WIDTH: f32 = 90.0;
 /// Zero is black, and one is white.
 const RULE_GRAY: f32 = 0.5;
+/// The scripts before this one join their letters, so their dots could not simply stand side by side.
+const EAST_ASIAN_FROM: char = '\u{2e80}';
+/// A letter of Unifont is this many dots high, and has this share of them above the baseline.
+const LETTER_DOTS: usize = 16;
+const LETTER_ASCENT: f32 = 0.875;
 /// A text names its glyphs by their numbers in the embedded font.
 const IDENTITY: SystemInfo = SystemInfo { registry: Str(b"Adobe"), ordering: Str(b"Identity"), supplement: 0 };
 
@@ -45,9 +50,9 @@ impl FontSubset {
         }
     }
 
-    fn encode(&mut self, text: &str) -> Vec<u8> {
+    fn encode(&mut self, glyphs: &[Glyph]) -> Vec<u8> {
         let mut bytes = Vec::new();
-        for glyph in self.typeface.glyphs(text) {
+        for &glyph in glyphs {
             let number = self.remapper.remap(glyph.id);
             self.glyphs.entry(number).or_insert(glyph);
             bytes.extend(number.to_be_bytes());
@@ -142,14 +147,39 @@ fn page_content(page: &LaidOutPage, height: f32, fonts: &mut PaperFonts) -> Vec<
         content.move_to(rule.left, height - rule.y).line_to(rule.right, height - rule.y).stroke();
     }
     for text in page.texts.iter().filter(|text| !text.text.is_empty()) {
-        let font = fonts.of_weight(text.weight);
-        content.begin_text().set_font(font.resource, text.size).next_line(text.left, height - text.baseline);
-        content.show(Str(&font.encode(&text.text))).end_text();
+        draw_text(&mut content, text, fonts.of_weight(text.weight), height);
     }
     if let Some(code) = &page.code {
         draw_code(&mut content, code, height);
     }
     content.finish().to_vec()
+}
+
+/// Returns the dots of a Chinese, Japanese or Korean character, which our font lacks.
+fn dotted_letter(glyph: &Glyph) -> Option<&'static unifont::Glyph> {
+    let is_missing = glyph.wanted != glyph.character && glyph.wanted >= EAST_ASIAN_FROM;
+    is_missing.then(|| unifont::get_glyph(glyph.wanted)).flatten()
+}
+
+fn draw_text(content: &mut Content, text: &PlacedText, font: &mut FontSubset, height: f32) {
+    let glyphs = Vec::from_iter(font.typeface.glyphs(&text.text));
+    let mut left = text.left;
+    for run in glyphs.chunk_by(|first, next| dotted_letter(first).or(dotted_letter(next)).is_none()) {
+        let width = run.iter().map(|glyph| glyph.advance).sum::<f32>() * text.size;
+        if let Some(dots) = dotted_letter(&run[0]) {
+            let rows =
+                (0..LETTER_DOTS).map(|y| (0..dots.get_width()).map(|x| dots.get_pixel(x, y)).collect()).collect();
+            draw_code(
+                content,
+                &PlacedCode { rows, left, top: text.baseline - width * LETTER_ASCENT, side: width },
+                height,
+            );
+        } else {
+            content.begin_text().set_font(font.resource, text.size).next_line(left, height - text.baseline);
+            content.show(Str(&font.encode(run))).end_text();
+        }
+        left += width;
+    }
 }
 
 /// All modules are filled as one shape, so that no viewer leaves hairlines between them.

@@ -142,3 +142,11 @@ fn what_cannot_be_printed_is_refused_with_its_reason() {
     assert_eq!(refusal(|paper| paper.note = "x".repeat(pdf::CHARS_MAX)), PdfError::TooMuchText);
     assert_eq!(refusal(|paper| paper.rows[0][5] = "9".repeat(150)), PdfError::TooWide);
 }
+
+#[test]
+#[ignore = "needs pdftotext"]
+fn east_asian_letters_are_drawn_and_not_replaced() {
+    let with_note = |note: &str| BusinessPaper { note: note.to_owned(), ..order(1) };
+    assert!(pages(&with_note("Green 茶 tea"))[0].contains("Green tea"));
+    assert_ne!(with_note("茶").to_pdf().unwrap(), with_note("차").to_pdf().unwrap());
+}

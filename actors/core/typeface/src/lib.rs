@@ -36,6 +36,8 @@ pub struct Glyph {
     pub id: u16,
     /// The character that it shows.
     pub character: char,
+    /// The text has this character. It differs if the font lacks it.
+    pub wanted: char,
     /// Its width at size 1.
     pub advance: f32,
 }
@@ -100,7 +102,7 @@ impl Typeface {
         let character = if found.is_some() { wanted } else { char::REPLACEMENT_CHARACTER };
         let id = found.or_else(|| self.face.glyph_index(character)).unwrap_or_default();
         let advance = self.at_size_one(self.face.glyph_hor_advance(id).unwrap_or(0));
-        Glyph { id: id.0, character, advance }
+        Glyph { id: id.0, character, wanted, advance }
     }
 
     pub fn width(&self, text: &str, size: f32) -> f32 {
@@ -131,7 +133,7 @@ impl Typeface {
                     lines.push(std::mem::take(&mut line));
                     used = 0.0;
                 }
-                line.push(glyph.character);
+                line.push(glyph.wanted);
                 used += glyph.advance * size;
             }
         }
@@ -149,7 +151,7 @@ impl Typeface {
             used += glyph.advance * size;
             used <= width_max
         });
-        fitting.map(|glyph| glyph.character).chain([ELLIPSIS]).collect()
+        fitting.map(|glyph| glyph.wanted).chain([ELLIPSIS]).collect()
     }
 }
 

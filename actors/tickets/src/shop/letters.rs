@@ -138,10 +138,12 @@ impl<'a> PurchasePapers<'a> {
 
     /// Lists the session, and the tickets that the letter is about.
     fn details(&self, letter: PurchaseLetter) -> String {
-let last_wish = self.purchase.refunds.last().map(|refund| &refund.wish);
+        let last_wish = self.purchase.refunds.last().map(|refund| &refund.wish);
         let is_concerned = |(index, bought): &(usize, &PurchasedTicket)| match (letter, bought.standing.validity) {
-            (PurchaseLetter::Cancelled, validity) => validity.is_owed() || last_wish.is_some_and(|wish| wish.is_by_shop() && wish.tickets.contains(index)),
-(PurchaseLetter::RefundFailed, _) => last_wish.is_some_and(|wish| wish.tickets.contains(index)),
+            (PurchaseLetter::Cancelled, validity) => {
+                validity.is_owed() || last_wish.is_some_and(|wish| wish.is_by_shop() && wish.tickets.contains(index))
+            }
+            (PurchaseLetter::RefundFailed, _) => last_wish.is_some_and(|wish| wish.tickets.contains(index)),
             (PurchaseLetter::Refunded(receipt), _) => {
                 self.refund(receipt).is_some_and(|refund| refund.wish.tickets.contains(index))
             }
@@ -192,7 +194,7 @@ let last_wish = self.purchase.refunds.last().map(|refund| &refund.wish);
             PurchaseLetter::Cancelled => self.l10n.tr("buy-mail-cancelled"),
             PurchaseLetter::TooLate => self.l10n.tr("buy-too-late"),
             PurchaseLetter::PaymentFailed => self.l10n.tr("buy-payment-failed"),
-PurchaseLetter::RefundFailed => self.l10n.tr("buy-refund-failed"),
+            PurchaseLetter::RefundFailed => self.l10n.tr("buy-refund-failed"),
             PurchaseLetter::Refunded(receipt) => {
                 match self.refund(receipt).filter(|refund| refund.amount.is_positive()) {
                     Some(refund) => {

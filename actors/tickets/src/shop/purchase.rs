@@ -178,7 +178,9 @@ pub struct RefundWish {
 }
 
 impl RefundWish {
-pub(crate) fn is_by_shop(&self) -> bool { self.basis == RefundBasis::Full && self.by.is_empty() }
+    pub(crate) fn is_by_shop(&self) -> bool {
+        self.basis == RefundBasis::Full && self.by.is_empty()
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -326,7 +328,9 @@ impl Purchase {
 
     /// Returns whether the last refund came to nothing, and a till has not paid for its tickets since.
     pub(crate) fn has_unmet_refund(&self) -> bool {
-        let Some(PurchaseRefund { wish, status: RefundStatus::Failed | RefundStatus::Refused(_), .. }) = self.refunds.last() else {
+        let Some(PurchaseRefund { wish, status: RefundStatus::Failed | RefundStatus::Refused(_), .. }) =
+            self.refunds.last()
+        else {
             return false;
         };
         let mut tickets = wish.tickets.iter().filter_map(|index| self.tickets.get(*index));

@@ -60,12 +60,12 @@ fn undeserved_saving(members: &[&SoldTicket]) -> Money {
 }
 
 impl Venue {
-pub(super) fn is_for_cancelled_session(&self, sold: &SoldTicket) -> bool {
-self.sessions.get(&sold.ticket.grant.session).is_some_and(|session| session.is_cancelled)
-}
+    pub(super) fn is_for_cancelled_session(&self, sold: &SoldTicket) -> bool {
+        self.sessions.get(&sold.ticket.grant.session).is_some_and(|session| session.is_cancelled)
+    }
 
-pub(super) fn is_void(&self, sold: &SoldTicket) -> bool {
-self.is_for_cancelled_session(sold) || sold.bar == Some(BarReason::Conflict)
+    pub(super) fn is_void(&self, sold: &SoldTicket) -> bool {
+        self.is_for_cancelled_session(sold) || sold.bar == Some(BarReason::Conflict)
     }
 
     /// Lists the tickets that were paid for and cannot be used, until they are refunded.

@@ -89,8 +89,8 @@ pub struct FoundTicket {
     /// A pass has these seats in coming sessions.
     #[serde(default)]
     pub booked: Vec<BookedVisit>,
-#[serde(default)]
-pub is_cancelled: bool,
+    #[serde(default)]
+    pub is_cancelled: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -115,7 +115,7 @@ impl FoundTicket {
         rows.extend(
             self.booked.iter().take(SCANS_SHOWN_MAX).map(|visit| (l10n.moment(visit.starts), visit.place.clone())),
         );
-rows.extend(self.is_cancelled.then(|| (l10n.tr("column-gate"), l10n.tr("verdict-cancelled"))));
+        rows.extend(self.is_cancelled.then(|| (l10n.tr("column-gate"), l10n.tr("verdict-cancelled"))));
         rows.extend(bar.map(|bar| (l10n.tr("column-gate"), l10n.tr(&format!("verdict-{}", word_of(&bar))))));
         for scan in self.scans.iter().rev().take(SCANS_SHOWN_MAX).rev() {
             let what = if scan.is_exit { l10n.tr("found-left") } else { l10n.tr("found-entered") };
@@ -308,8 +308,8 @@ impl Venue {
         let seats = if sold.ticket.grant.is_pass() { self.booked_seats(id, now) } else { Vec::new() };
         let booked = seats.into_iter().filter_map(|seat| self.describe_visit(seat)).collect();
         let refund = sold.require_own_money().and_then(|()| self.quote(id, now));
-let is_cancelled = self.is_for_cancelled_session(&sold);
-Ok(FoundTicket { sold, scans: self.scans(id).to_vec(), refund, booked, is_cancelled })
+        let is_cancelled = self.is_for_cancelled_session(&sold);
+        Ok(FoundTicket { sold, scans: self.scans(id).to_vec(), refund, booked, is_cancelled })
     }
 
     pub fn tickets(&self) -> impl Iterator<Item = &SoldTicket> {

@@ -155,7 +155,7 @@ impl ListingTemplate<'_> {
             0 if is_public && self.is_unreachable() => self.front.l10n.tr("buy-try-later"),
             0 if is_public => self.front.l10n.tr("book-sold-out"),
             _ if !is_offered => self.front.l10n.tr("book-at-box-office"),
-_ if session.starts <= self.now.naive_local() => self.front.l10n.tr("buy-begun"),
+            _ if session.starts <= self.now.naive_local() => self.front.l10n.tr("buy-begun"),
             1..=FEW_PLACES if !self.is_unreachable() => self.front.l10n.tr_with("book-left", [("count", free.into())]),
             _ => self.programme.hall_name(session.hall).to_owned(),
         };

@@ -59,7 +59,9 @@ impl OrderSheet<'_> {
             | PurchaseTrouble::ProviderFails(reason)
             | PurchaseTrouble::MailFailed(reason) => reason.replace(&self.purchase.id.to_string(), "…"),
             PurchaseTrouble::RefundRefused(rule) => rule.message(l10n),
-            PurchaseTrouble::RefundedOutside(amount) | PurchaseTrouble::RefundedBeyondTickets(amount) => self.page.amount(*amount),
+            PurchaseTrouble::RefundedOutside(amount) | PurchaseTrouble::RefundedBeyondTickets(amount) => {
+                self.page.amount(*amount)
+            }
             PurchaseTrouble::UnknownPayment | PurchaseTrouble::Disputed => String::new(),
         };
         section.facts.push((l10n.tr("office-details"), details));

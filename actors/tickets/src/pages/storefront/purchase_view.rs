@@ -150,7 +150,7 @@ impl PurchaseTemplate<'_> {
             PurchaseStatus::Ended(_) if self.purchase.payment.is_some() => Warning(self.tr("buy-too-late")),
             PurchaseStatus::Ended(PurchaseEnding::Refused(refusal)) => Warning(refusal.message(&self.front.l10n)),
             PurchaseStatus::Ended(PurchaseEnding::Abandoned) => Plain(self.tr("buy-abandoned")),
-PurchaseStatus::Ended(PurchaseEnding::SessionCancelled) => Warning(self.tr("verdict-cancelled")),
+            PurchaseStatus::Ended(PurchaseEnding::SessionCancelled) => Warning(self.tr("verdict-cancelled")),
             PurchaseStatus::Ended(PurchaseEnding::PaymentFailed) => Warning(self.tr("buy-payment-failed")),
             PurchaseStatus::Ended(_) => Warning(self.tr("buy-expired")),
         })
@@ -159,8 +159,7 @@ PurchaseStatus::Ended(PurchaseEnding::SessionCancelled) => Warning(self.tr("verd
     fn issued_notice(&self) -> Option<BuyerNotice> {
         let Some(valid) = self.purchase.tickets.iter().find(|bought| bought.code().is_some()) else {
             // Once they are refunded, the tickets no longer say why.
-            let is_by_shop =
-                |refund: &PurchaseRefund| refund.wish.is_by_shop();
+            let is_by_shop = |refund: &PurchaseRefund| refund.wish.is_by_shop();
             let is_cancelled = self.purchase.refunds.iter().any(is_by_shop) && self.purchase.refunded_outside.is_zero();
             return is_cancelled.then(|| BuyerNotice::Warning(self.tr("buy-cancelled")));
         };
@@ -195,7 +194,9 @@ PurchaseStatus::Ended(PurchaseEnding::SessionCancelled) => Warning(self.tr("verd
             RefundStatus::Paid if refund.amount.is_positive() => {
                 Good(self.with_amount("buy-refund-paid", &refund.amount))
             }
-            RefundStatus::Failed if self.purchase.refunds.last() == Some(refund) && self.purchase.has_unmet_refund() => {
+            RefundStatus::Failed
+                if self.purchase.refunds.last() == Some(refund) && self.purchase.has_unmet_refund() =>
+            {
                 Warning(self.tr("buy-refund-failed"))
             }
             RefundStatus::Refused(rule) if is_awaited => Warning(match rule {

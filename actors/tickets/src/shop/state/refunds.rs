@@ -143,7 +143,9 @@ impl Purchase {
             }
         }
         if had_unmet_refund && !self.has_unmet_refund() {
-            self.trouble.take_if(|trouble| matches!(trouble, PurchaseTrouble::RefundFailed(_) | PurchaseTrouble::RefundRefused(_)));
+            self.trouble.take_if(|trouble| {
+                matches!(trouble, PurchaseTrouble::RefundFailed(_) | PurchaseTrouble::RefundRefused(_))
+            });
         }
         self.progress.letters.extend(letter);
         self.progress.is_venue_due = true;
@@ -204,7 +206,11 @@ impl Purchase {
     fn outside_trouble(&self) -> Option<PurchaseTrouble> {
         let credit = Some(self.unused_outside()).filter(|credit| credit.is_positive())?;
         let has_tickets = self.tickets.iter().any(|bought| !bought.standing.validity.is_refunded());
-        Some(if has_tickets { PurchaseTrouble::RefundedOutside(credit) } else { PurchaseTrouble::RefundedBeyondTickets(credit) })
+        Some(if has_tickets {
+            PurchaseTrouble::RefundedOutside(credit)
+        } else {
+            PurchaseTrouble::RefundedBeyondTickets(credit)
+        })
     }
 
     fn finish_refund(&mut self, now: VenueTime) {
@@ -225,7 +231,7 @@ impl Purchase {
         let refund = self.refunds.iter_mut().find(|refund| refund.receipt == receipt);
         if let Some(refund) = refund.filter(|refund| refund.status == RefundStatus::Granted) {
             refund.status = RefundStatus::Failed;
-self.progress.letters.push(PurchaseLetter::RefundFailed);
+            self.progress.letters.push(PurchaseLetter::RefundFailed);
             self.trouble = Some(PurchaseTrouble::RefundFailed(reason));
             self.tell_venue();
         }

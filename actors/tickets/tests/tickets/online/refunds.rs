@@ -88,7 +88,9 @@ fn a_failed_refund_is_told_to_the_buyer_and_its_alarm_ends_when_a_till_has_paid(
         online.venue(move |venue, now| venue.excuse(ticket, "admin", now)).await.unwrap();
         assert_eq!(online.refund(1, &sale, 1).await, Ok(sale.total));
         online.purchase_when(purchase.id, "the alarm ends", |purchase| purchase.trouble.is_none()).await;
-        assert!(!online.buyer(BUYER).get(&format!("/shop/orders/{}", purchase.id)).await.text.contains("could not pay"));
+        assert!(
+            !online.buyer(BUYER).get(&format!("/shop/orders/{}", purchase.id)).await.text.contains("could not pay")
+        );
 
         online.stripe.set_refunds(RefundMode::Succeed);
         online.stripe.refund_at_dashboard(&charge(&online, purchase.id).payment, sale.total).await.unwrap();
