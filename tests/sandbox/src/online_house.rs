@@ -11,6 +11,9 @@ use db::{QueryExt, scratch};
 use demo::chain::{ChainOptions, HQ};
 use domain::ids::TillId;
 use emulators::stripe::checkout::RunningCheckout;
+use hq_node::node::HqNode;
+use hq_node::settings::HqSettings;
+use machine::node_thread::NodeThread;
 use messages::codec::decode;
 use messages::v1::business::{Business, StoreRecord, TillRecord};
 use messages::v1::licence::Product;
@@ -203,6 +206,15 @@ impl OnlineHouse {
     /// Cuts or mends the line between the venue and the head office. It does not wait until the shop has noticed.
     pub async fn set_line(&mut self, is_up: bool) {
         self.house.chain.set_store_link(&self.house.store, is_up).await.expect("the store answers");
+    }
+
+    /// Starts another process of a head office that is on PostgreSQL. The venue stays linked to the first.
+    pub async fn second_office(&self) -> NodeThread<HqNode> {
+        let mut settings = HqSettings::in_process(&self.folder.path().join("second"));
+        settings.database = Some(self.postgres_url.clone().expect("the tests have PostgreSQL"));
+        settings.listen = format!("127.0.0.1:{}", free_port());
+        let clock = self.server().clock;
+        NodeThread::start("second hq", move |_| HqNode::start_at(settings, clock)).await.expect("it starts")
     }
 
     pub async fn crash_office(&mut self) {

@@ -7,7 +7,7 @@ use domain::money::Money;
 use emulators::fault::InjectedFault;
 use emulators::stripe::checkout::{EmulatedCharge, WebhookMode};
 use sandbox::house::*;
-use sandbox::online_house::{OnlineHouse, PlacedOrder};
+use sandbox::online_house::{OnlineBuyer, OnlineHouse, PlacedOrder};
 use sandbox::{in_system, until};
 use tickets::admission::GateVerdict::{self, Admitted};
 use tickets::seats::{SeatMark, SeatState};
@@ -195,6 +195,39 @@ fn a_buyer_reads_the_refund_terms_first_sees_which_tickets_are_used_and_hears_of
         online.stripe.pay_delayed(&failing.checkout_url).await.unwrap();
         online.stripe.fail_delayed(&failing.checkout_url).await.unwrap();
         assert!(online.mailbox.wait(BUYER, 2).await[1].subject.starts_with("Your payment has failed"));
+        online.close().await;
+    });
+}
+
+#[test]
+#[ignore = "needs PostgreSQL"]
+fn two_processes_of_the_head_office_sell_mail_and_refund_each_order_once() {
+    in_system(async {
+        let online = OnlineHouse::open(0, 0).await;
+        let second = online.second_office().await;
+        online.on_sale(RED, 120).await;
+        let buyers =
+            [online.buyer(BUYER), OnlineBuyer::new(&format!("http://{}", second.handle().addr()), "S1", BUYER)];
+        let orders = buyers.iter().cycle().take(8).map(async |buyer| {
+            let placed = buyer.order_with(1, &[("count.Adult", "2")]).await.unwrap();
+            let way_back = format!("/shop/orders/{}?paid=1", placed.id);
+            tokio::join!(buyer.pay(&placed), buyer.get(&way_back));
+            placed.id
+        });
+        let ids = futures_util::future::join_all(orders).await;
+        await_count(&online, SeatState::Sold, 16).await;
+
+        online.venue(|venue, now| venue.cancel_sessions(&[1].into(), "admin", now)).await.unwrap();
+        await_count(&online, SeatState::Sold, 0).await;
+        for id in ids {
+            await_whole_refund(&online, id).await;
+            assert_eq!(charge(&online, id).refunds.len(), 1);
+        }
+        let mails = online.mailbox.wait(BUYER, 24).await;
+        for subject in ["Your tickets:", "Your tickets are cancelled:", "Your refund:"] {
+            assert_eq!(mails.iter().filter(|mail| mail.subject.starts_with(subject)).count(), 8, "{subject}");
+        }
+        second.kill().await;
         online.close().await;
     });
 }
