@@ -210,7 +210,7 @@ impl OnlineHouse {
 
     /// Starts another process of a head office that is on PostgreSQL. The venue stays linked to the first.
     pub async fn second_office(&self) -> NodeThread<HqNode> {
-        let mut settings = HqSettings::in_process(&self.folder.path().join("second"));
+        let mut settings = HqSettings::in_process(self.folder.path().join("second"));
         settings.database = Some(self.postgres_url.clone().expect("the tests have PostgreSQL"));
         settings.listen = format!("127.0.0.1:{}", free_port());
         let clock = self.server().clock;
