@@ -32,7 +32,7 @@ const DAY: i64 = 24 * 60;
 const AS_RELEASED: &str = "CREATE TABLE sale AS SELECT at, count, has_seat, session, seat, till, series, number, title,
         certificate, hall, starts, section, row_label, seat_label, tariff, price, amount FROM ticket_entry;
     DROP TABLE ticket_entry; DROP TABLE ticket_session; DROP TABLE ticket_session_change; DROP TABLE ticket_numbering;
-    DELETE FROM seaql_migrations WHERE version = 'm20270101_ticket_entries';
+    DELETE FROM seaql_migrations WHERE version <> 'm20261226_tickets';
     WITH RECURSIVE sold (number) AS (SELECT 1 UNION SELECT number + 1 FROM sold WHERE number < 600)
     INSERT INTO sale SELECT '2026-01-05 10:00:00', 1, 1, 900, number, 7, 7, number, 'The Long Tide', '', 'Red',
         '2026-01-06 00:30:00', '', '', '', 'Adult', 1200, 1200 FROM sold";
