@@ -73,6 +73,13 @@ pub struct TicketIssue {
     pub tax: Option<Money>,
 }
 
+impl TicketIssue {
+    /// Returns a number such as "2-117".
+    pub fn full_number(&self) -> String {
+        format!("{}-{}", self.till, self.number)
+    }
+}
+
 /// It carries its own texts, since plans and prices change after the sale.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 // The derived code becomes plain functions, which `earlier_tills` calls.
@@ -146,6 +153,11 @@ impl Ticket {
         }
     }
 
+    /// A show or a hall that was only renamed does not count.
+    pub(crate) fn is_moved_from(&self, before: &Ticket) -> bool {
+        self.starts != before.starts || self.grant.hall != before.grant.hall || self.terms.show != before.terms.show
+    }
+
     pub(crate) fn age_label(&self) -> String {
         self.age.map_or_else(|| self.rating.clone(), |age| format!("{age}+"))
     }
@@ -178,7 +190,7 @@ impl Ticket {
 
     pub fn slip(&self, issue: &TicketIssue, is_copy: bool, l10n: &Localizer) -> Slip {
         let kind = if is_copy { l10n.tr("ticket-copy") } else { l10n.tr("ticket") };
-        let mut rows = vec![(kind, format!("{}-{}", issue.till, issue.number))];
+        let mut rows = vec![(kind, issue.full_number())];
         rows.extend(self.rows(l10n));
         rows.push((self.tariff.clone(), issue.paid.to_string()));
         Slip { rows, code: issue.code.clone() }

@@ -12,14 +12,10 @@ use super::billing::PurchaseBill;
 use super::purchase::{Purchase, PurchaseLetter, PurchaseRefund, PurchasedTicket, TicketValidity};
 use super::settings::ShopSettings;
 use super::{ShopAttachment, ShopMail};
-use crate::ticket::{Ticket, TicketIssue};
+use crate::ticket::Ticket;
 use crate::wording::weekday;
 
 const MINUTE_MS: i64 = 60_000;
-
-pub(crate) fn ticket_number(issue: &TicketIssue) -> String {
-    format!("{}-{}", issue.till, issue.number)
-}
 
 /// The venue revokes a ticket before its refund is paid.
 pub(crate) fn admitting_code(purchase: &Purchase, index: usize) -> Option<&str> {
@@ -99,7 +95,7 @@ impl<'a> PurchasePapers<'a> {
             fact("ticket-seat", &ticket.seat),
             fact("ticket-gate", &ticket.gate),
             fact("buy-paper-price", &format!("{}, {}", ticket.tariff, self.amount(issue.paid))),
-            fact("ticket", &ticket_number(issue)),
+            fact("ticket", &issue.full_number()),
         ];
         facts.retain(|fact| !fact.value.is_empty());
         Some(PaperTicket { heading: joined(&[&ticket.title, &ticket.age_label()], " · "), facts, code: code.rows })
@@ -119,7 +115,7 @@ impl<'a> PurchasePapers<'a> {
 
     fn ticket_line(&self, bought: &PurchasedTicket) -> String {
         let ticket = bought.current();
-        let number = bought.issue.as_ref().map(|issue| format!("{} {}", self.l10n.tr("ticket"), ticket_number(issue)));
+        let number = bought.issue.as_ref().map(|issue| format!("{} {}", self.l10n.tr("ticket"), issue.full_number()));
         joined(&[&ticket.tariff, &place_in_words(&self.l10n, ticket), &number.unwrap_or_default()], " · ")
     }
 

@@ -220,6 +220,11 @@ pub struct PurchaseRefund {
 }
 
 impl PurchaseRefund {
+    /// A payment that brought no tickets had no receipt, and so has no return.
+    pub(crate) fn return_receipt(&self) -> Option<ReceiptId> {
+        (self.status == RefundStatus::Paid && !self.lines.is_empty()).then_some(self.receipt)
+    }
+
     pub fn is_under_way(&self) -> bool {
         matches!(self.status, RefundStatus::Asked | RefundStatus::Granted)
     }
@@ -320,6 +325,10 @@ impl Purchase {
     /// Returns the local time at which its session ends.
     pub(crate) fn ends(&self) -> Option<NaiveDateTime> {
         self.tickets.first().map(|bought| bought.current().grant.until)
+    }
+
+    pub(crate) fn has_tickets_to_send(&self) -> bool {
+        self.tickets.iter().any(|bought| bought.code().is_some())
     }
 
     pub fn granted_refund(&self) -> Option<&PurchaseRefund> {

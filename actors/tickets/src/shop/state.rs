@@ -349,7 +349,7 @@ impl ShopState {
                 purchase.trouble = purchase.trouble.take().or(failure.map(PurchaseTrouble::MailFailed));
             }
             PurchaseEvent::Resent { email } => {
-                require(purchase.tickets.iter().any(|bought| bought.code().is_some()), TicketError::NoTicket.into())?;
+                require(purchase.has_tickets_to_send(), TicketError::NoTicket.into())?;
                 require(purchase.progress.letters_sent < LETTERS_MAX, ShopRefusal::TooManyRequests)?;
                 purchase.buyer.email = email;
                 purchase.trouble.take_if(|trouble| matches!(trouble, PurchaseTrouble::MailFailed(_)));

@@ -14,7 +14,7 @@ use web::texts::Localizer;
 use super::Venue;
 use crate::VenueTime;
 use crate::shop::billing::{PurchaseBill, ticket_line};
-use crate::shop::purchase::{Purchase, PurchaseStatus, RefundStatus, RefundedTicket};
+use crate::shop::purchase::{Purchase, PurchaseStatus, RefundedTicket};
 use crate::ticket::Ticket;
 use crate::wire::RefundShare;
 
@@ -53,8 +53,7 @@ impl DueReceipt {
             tickets: purchase.sold_tickets(),
             refunded: Vec::new(),
         };
-        let paid =
-            purchase.refunds.iter().filter(|refund| refund.status == RefundStatus::Paid && !refund.lines.is_empty());
+        let paid = purchase.refunds.iter().filter(|refund| refund.return_receipt().is_some());
         let mut receipts: Vec<DueReceipt> = paid
             .map(|refund| DueReceipt {
                 uid: refund.receipt,

@@ -65,7 +65,7 @@ impl SoldTicket {
     }
 
     pub fn number(&self) -> String {
-        format!("{}-{}", self.issue.till, self.issue.number)
+        self.issue.full_number()
     }
 
     /// Returns what its present code allows.

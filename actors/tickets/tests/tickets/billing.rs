@@ -16,7 +16,7 @@ use promotions::book::PublishState;
 use reqwest::Method;
 use runtime::clock::Clock;
 use sandbox::house::*;
-use sandbox::online_house::{OnlineHouse, RECEIPT_TILL};
+use sandbox::online_house::{BuyerAnswer, OnlineHouse, RECEIPT_TILL};
 use sandbox::{PATIENCE, in_system, until};
 use serde_json::{Value, json};
 use tickets::shop::purchase::{Purchase, PurchaseStatus, RefundStatus, TicketValidity};
@@ -46,9 +46,9 @@ async fn set_taxes(online: &OnlineHouse, taxes: Value) {
 }
 
 /// Orders the best seats of the first session. The error is the page with the refusal.
-async fn order(online: &OnlineHouse, email: &str, count: &str, code: &str) -> Result<Purchase, String> {
+async fn order(online: &OnlineHouse, email: &str, count: &str, code: &str) -> Result<Purchase, BuyerAnswer> {
     let placed = online.buyer(email).order_with(1, &[("count.Adult", count), ("promo", code)]).await;
-    Ok(online.purchase(placed.map_err(|answer| answer.text)?.id).await)
+    Ok(online.purchase(placed?.id).await)
 }
 
 async fn pay(online: &OnlineHouse, purchase: Purchase) -> Purchase {
@@ -171,7 +171,7 @@ fn a_limited_code_counts_once_for_each_order_and_is_free_again_when_one_lapses()
         let invitation = coupon::code(&publish(&online, percent_off("100", "coupon", json!({}))).await, 7);
         online.on_sale(RED, DAY).await;
         let assert_refused = async |email, code: &str, reason: &str| {
-            let page = order(&online, email, "1", code).await.unwrap_err();
+            let page = order(&online, email, "1", code).await.unwrap_err().text;
             assert!(page.contains(reason), "{code}: {page}");
         };
         assert_refused(ANNA, "NONSENSE", "do not know this promo code").await;
@@ -192,7 +192,7 @@ fn a_limited_code_counts_once_for_each_order_and_is_free_again_when_one_lapses()
         order(&online, "bob@example.com", "1", "DUO").await.expect("the first order has counted only once");
         assert_refused("carl@example.com", "DUO", "used up").await;
         online.pass(60).await;
-        let retry = async || order(&online, "carl@example.com", "1", "DUO").await;
+        let retry = async || order(&online, "carl@example.com", "1", "DUO").await.map_err(|answer| answer.text);
         harness::eventually("the use is free", PATIENCE, Duration::from_millis(300), retry).await;
         online.close().await;
     });

@@ -2,30 +2,21 @@
 
 use db::changes::{self, LoggedChange};
 use db::trail::{LOG_ONLY, Redo};
-use domain::ids::ReceiptId;
 use serde_json::{Value, json};
 use web::http_error::HttpError;
 
 use super::ShopOfficePage;
 use crate::shop::purchase::{Purchase, PurchaseRefund, PurchasedTicket, RefundBasis, RefundStatus, RefundWish};
 use crate::shop::settings::LOG_AREA;
+use crate::ticket::TicketIssue;
 
 /// Returns a number such as "0-117", once the ticket is issued.
 pub(super) fn ticket_number(bought: &PurchasedTicket) -> Option<String> {
-    bought.issue.as_ref().map(|issue| format!("{}-{}", issue.till, issue.number))
+    bought.issue.as_ref().map(TicketIssue::full_number)
 }
 
 pub(super) fn ticket_numbers(purchase: &Purchase, wish: &RefundWish) -> Vec<String> {
     wish.tickets.iter().filter_map(|index| ticket_number(purchase.tickets.get(*index)?)).collect()
-}
-
-pub(super) fn has_tickets_to_send(purchase: &Purchase) -> bool {
-    purchase.tickets.iter().any(|bought| bought.code().is_some())
-}
-
-/// A payment that brought no tickets had no receipt, and so has no return.
-pub(super) fn return_receipt(refund: &PurchaseRefund) -> Option<ReceiptId> {
-    (refund.status == RefundStatus::Paid && !refund.lines.is_empty()).then_some(refund.receipt)
 }
 
 /// The purchase has been committed by then, and comes back from the trail by itself.

@@ -15,7 +15,7 @@ use web::page::Page;
 use web::routes::GuardedRoute;
 use web::routes::api::{JsonResponse, JsonResult, get, post};
 
-use super::actions::{self, return_receipt, ticket_number, ticket_numbers};
+use super::actions::{self, ticket_number, ticket_numbers};
 use super::listing::{self, PurchaseList, PurchasePath, PurchaseQuery, PurchaseSummary};
 use crate::rights::{ServeOnlineBuyers, ViewOnlineSales};
 use crate::shop::TicketShop;
@@ -100,7 +100,7 @@ impl OnlineRefund {
             amount: if let RefundStatus::Offered(amount) = refund.status { amount } else { refund.amount },
             asked_at: refund.asked_at,
             by: refund.wish.by.clone(),
-            receipt: return_receipt(refund).map(|receipt| receipt.0),
+            receipt: refund.return_receipt().map(|receipt| receipt.0),
         }
     }
 }

@@ -43,7 +43,7 @@ async fn purchases(page: &ShopOfficePage, picked: &PickedRows<'_>, action: &str)
     let mut purchases = Vec::new();
     for value in &picked.0 {
         let purchase = listing::find(page, &path_of(value).ok_or_else(HttpError::no_such_page)?).await?;
-        let applies = action == "settle" || actions::has_tickets_to_send(&purchase);
+        let applies = action == "settle" || purchase.has_tickets_to_send();
         if applies && pick(&PurchaseSummary::of(&purchase)).as_deref() == Some(value) {
             purchases.push(purchase);
         }

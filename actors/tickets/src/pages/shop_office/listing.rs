@@ -14,7 +14,7 @@ use web::texts::Localizer;
 use super::{ORDER, ShopOfficePage, require_own};
 use crate::ids::SessionId;
 use crate::shop::billing::PurchaseBill;
-use crate::shop::purchase::{Purchase, PurchaseRefund, PurchaseStatus, PurchasedTicket, RefundStatus};
+use crate::shop::purchase::{Purchase, PurchaseRefund, PurchaseStatus, PurchasedTicket};
 use crate::shop::rows;
 
 const WORDS_MAX: usize = 8;
@@ -78,14 +78,10 @@ impl PurchaseStage {
             PurchaseStatus::Issued if purchase.tickets.iter().any(is_refunded) => PurchaseStage::PartlyRefunded,
             PurchaseStatus::Issued => PurchaseStage::Issued,
             PurchaseStatus::Ended(_) if purchase.payment.is_none() => PurchaseStage::Lapsed,
-            PurchaseStatus::Ended(_) if paid_refunds(purchase).next().is_some() => PurchaseStage::Refunded,
+            PurchaseStatus::Ended(_) if purchase.paid_refunds().next().is_some() => PurchaseStage::Refunded,
             PurchaseStatus::Ended(_) | PurchaseStatus::PaidLate => PurchaseStage::PaidWithoutTickets,
         }
     }
-}
-
-fn paid_refunds(purchase: &Purchase) -> impl Iterator<Item = &PurchaseRefund> {
-    purchase.refunds.iter().filter(|refund| refund.status == RefundStatus::Paid)
 }
 
 /// Returns the text for a variant of one `kind`, such as a stage or a trouble.
@@ -120,7 +116,7 @@ pub(super) struct PurchaseSummary {
 impl PurchaseSummary {
     pub(super) fn of(purchase: &Purchase) -> PurchaseSummary {
         let ticket = purchase.tickets.first().map(PurchasedTicket::current);
-        let refunded_here: Money = paid_refunds(purchase).map(|refund| refund.amount - refund.paid_outside).sum();
+        let refunded_here: Money = purchase.paid_refunds().map(|refund| refund.amount - refund.paid_outside).sum();
         PurchaseSummary {
             store: purchase.store.clone(),
             number: purchase.number,

@@ -17,7 +17,7 @@ use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::table::{Cell, TableOf};
 
-use super::actions::{self, log_subject, return_receipt, ticket_number, ticket_numbers};
+use super::actions::{self, log_subject, ticket_number, ticket_numbers};
 use super::listing::{self, PurchasePath, PurchaseStage, PurchaseSummary, order_address, variant_text};
 use super::settings::field;
 use super::{DoneQuery, PATH, ShopOfficePage, done, with_tabs};
@@ -160,7 +160,7 @@ impl OrderSheet<'_> {
             let fields = vec![field(l10n, "tickets", FieldKind::Words(choices.collect()))];
             section.forms.push(self.refund_form(l10n.tr("office-refund"), buttons).fields(fields));
         }
-        if actions::has_tickets_to_send(purchase) {
+        if purchase.has_tickets_to_send() {
             let form = self.form(l10n.tr("office-resend"), vec![button("resend", l10n.tr("office-send"))]);
             section.forms.push(form.fields(vec![field(l10n, "email", FieldKind::Text).with(&summary.email)]));
         }
@@ -186,7 +186,7 @@ impl OrderSheet<'_> {
             .number(l10n.tr("column-amount"), |refund| match refund.status {
                 RefundStatus::Asked | RefundStatus::Refused(_) => Cell::default(),
                 _ => Cell {
-                    link: return_receipt(refund).and_then(|id| self.receipt_link(id)).map(|(_, href)| href),
+                    link: refund.return_receipt().and_then(|id| self.receipt_link(id)).map(|(_, href)| href),
                     ..Cell::text(page.amount(refund.amount))
                 },
             })

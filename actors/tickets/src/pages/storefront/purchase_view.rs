@@ -13,7 +13,7 @@ use crate::VenueTime;
 use crate::pages::public::front::VenueFront;
 use crate::pages::public::views::bill_lines;
 use crate::shop::billing::PurchaseBill;
-use crate::shop::letters::{admitting_code, ticket_number};
+use crate::shop::letters::admitting_code;
 use crate::shop::purchase::{
     CheckoutPhase, Purchase, PurchaseEnding, PurchaseRefund, PurchaseStatus, PurchaseTrouble, PurchasedTicket,
     RefundBasis, RefundStatus, TicketValidity,
@@ -168,10 +168,7 @@ impl PurchaseTemplate<'_> {
         if self.is_over() {
             return Some(BuyerNotice::Plain(self.tr("buy-over")));
         }
-        if sold.starts != current.starts
-            || sold.grant.hall != current.grant.hall
-            || sold.terms.show != current.terms.show
-        {
+        if current.is_moved_from(sold) {
             let before = format!("{}, {}, {}", sold.title, self.front.when(&sold.starts), sold.hall);
             return Some(BuyerNotice::Warning(self.front.l10n.tr_with("buy-moved", [("before", before.into())])));
         }
@@ -246,7 +243,7 @@ impl PurchaseTemplate<'_> {
         let mut shown = Vec::new();
         for (index, bought) in self.purchase.tickets.iter().enumerate() {
             let Some(issue) = &bought.issue else { continue };
-            let number = format!("{} {}", self.tr("ticket"), ticket_number(issue));
+            let number = format!("{} {}", self.tr("ticket"), issue.full_number());
             let code = admitting_code(self.purchase, index);
             let remark = match bought.standing.validity {
                 TicketValidity::Valid if code.is_none() => Some(self.tr("buy-ticket-being-refunded")),

@@ -16,15 +16,9 @@ use crate::shop::purchase::{
 };
 use crate::shop::refusal::ShopRefusal;
 use crate::shop::wire::VenueVerdict;
-use crate::ticket::Ticket;
 
 /// A purchase keeps this many refunds. The oldest that came to nothing makes room for a new one.
 const REFUNDS_MAX: usize = 30;
-
-/// A show or a hall that was only renamed is no reason for a mail.
-fn is_moved(before: &Ticket, after: &Ticket) -> bool {
-    before.starts != after.starts || before.grant.hall != after.grant.hall || before.terms.show != after.terms.show
-}
 
 impl Purchase {
     fn tickets_where(&self, is_wanted: impl Fn(TicketValidity) -> bool) -> BTreeSet<usize> {
@@ -32,7 +26,7 @@ impl Purchase {
         issued.filter(|(_, bought)| is_wanted(bought.standing.validity)).map(|(index, _)| index).collect()
     }
 
-    fn paid_refunds(&self) -> impl Iterator<Item = &PurchaseRefund> {
+    pub(crate) fn paid_refunds(&self) -> impl Iterator<Item = &PurchaseRefund> {
         self.refunds.iter().filter(|refund| refund.status == RefundStatus::Paid)
     }
 
@@ -135,7 +129,7 @@ impl Purchase {
             let before = bought.clone();
             bought.standing = standing;
             is_changed = true;
-            let is_other = is_moved(before.current(), bought.current()) || before.code() != bought.code();
+            let is_other = bought.current().is_moved_from(before.current()) || before.code() != bought.code();
             if bought.standing.validity.is_owed() && !before.standing.validity.is_owed() {
                 letter = Some(PurchaseLetter::Cancelled);
             } else if is_other && bought.code().is_some() {
