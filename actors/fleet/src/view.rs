@@ -75,6 +75,7 @@ pub enum FaultKind {
     DeliveryFailed,
     DocumentsUnsent,
     ShiftExpired,
+    UpgradeStopped,
 }
 
 impl FaultKind {
@@ -96,6 +97,7 @@ impl FaultKind {
             | FaultKind::CertificateExpiring
             | FaultKind::FiscalStorageExpiring
             | FaultKind::FiscalNeedsService
+            | FaultKind::UpgradeStopped
             | FaultKind::DeliveryFailed => 0,
             FaultKind::TillStuck | FaultKind::ActorDown => 2,
             FaultKind::OldPrices | FaultKind::DeviceFault => 5,

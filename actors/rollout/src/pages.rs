@@ -206,7 +206,7 @@ async fn contribute(page: Page<(), RolloutWatcher>, topic: Rc<PageTopic>) -> Con
         return Ok(Contribution::default());
     }
     let stored = rollouts::current(&page.database.reader).await.map_err(HttpError::internal)?;
-    let halted = stored.filter(|stored| matches!(stored.rollout.phase, RolloutPhase::Failed | RolloutPhase::Unproven));
+    let halted = stored.filter(|stored| stored.rollout.phase.has_halted());
     let entry = halted.map(|stored| InboxEntry {
         tone: StatusTone::Bad,
         icon: "download",

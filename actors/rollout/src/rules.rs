@@ -47,6 +47,11 @@ pub enum RolloutPhase {
 }
 
 impl RolloutPhase {
+    /// Tells whether the rollout has stopped by itself, and waits for an operator.
+    pub fn has_halted(self) -> bool {
+        matches!(self, RolloutPhase::Failed | RolloutPhase::Unproven)
+    }
+
     pub fn offers_release(self) -> bool {
         matches!(self, RolloutPhase::Running | RolloutPhase::Finished)
     }

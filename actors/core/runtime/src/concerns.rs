@@ -21,6 +21,7 @@ pub enum Concern {
     PasswordGuessing,
     CertificateExpiring,
     ScaleSilent,
+    UpgradeStopped,
 }
 
 /// Gives the detail of a concern while it lasts.

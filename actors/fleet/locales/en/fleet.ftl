@@ -304,6 +304,7 @@ advice-certificate-expiring = Browsers and tills may refuse to connect once it h
 advice-delivery-failed = Some reports or notices did not arrive. Check the address, and send them again under Connections.
 advice-documents-unsent = Its receipts are kept there, but are not in your reports yet. Check its connection.
 advice-shift-expired = A fiscal device refuses to sell in such a shift. Have the cashier close it and open a new one.
+word-upgrade-stopped = An upgrade has stopped
 word-scale-silent = A label scale does not answer
 advice-scale-silent = It gets no new prices. Check its power, its cable and its address under Label scales. It catches up by itself.
 word-variants = choosing variants, and promotions by product, brand or tag

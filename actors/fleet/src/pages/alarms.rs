@@ -11,7 +11,7 @@ use serde_json::json;
 use strum::VariantArray;
 use web::body::FormBody;
 use web::forms::lenient::{Lenient, parsed};
-use web::forms::{self, Field, Form, FormData, button, choice, text};
+use web::forms::{self, Field, Form, FormData, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, ROWS_SHOWN, Section, redirect};
@@ -252,7 +252,7 @@ pub(super) async fn set_limits(page: Page<OperateNode, Fleet>, FormBody(form): F
     if let Some(flash) = limits_form(l10n, &before).stale(l10n, &form) {
         return render_alarms(&page, "", flash).await;
     }
-    let Some(after) = read_limits(&form) else {
+    let Some(after) = read_limits(&form, &before) else {
         let refusal = HttpError::against_rules(l10n.tr_with("limits-range", [("max", LIMIT_MINUTES_MAX.into())]));
         return render_alarms(&page, "", Flash::refused(refusal, form)).await;
     };
@@ -260,11 +260,15 @@ pub(super) async fn set_limits(page: Page<OperateNode, Fleet>, FormBody(form): F
     Ok(redirect(ALARMS))
 }
 
-/// The form has a field for each kind of fault. Returns `None` if one is missing or out of range.
-fn read_limits(form: &FormData) -> Option<AlarmDelays> {
+/// A program that was written for an earlier release knows fewer kinds of fault, so a kind without a field stays as it
+/// was. Returns `None` if a value is out of range.
+fn read_limits(form: &FormData, before: &AlarmDelays) -> Option<AlarmDelays> {
     let mut limits = BTreeMap::new();
     for kind in FaultKind::VARIANTS {
-        let minutes = text(form, kind.name()).parse().ok()?;
+        let minutes = match forms::texts(form, kind.name()).next() {
+            Some(typed) => typed.parse().ok()?,
+            None => before.minutes(*kind),
+        };
         if !(0..=LIMIT_MINUTES_MAX).contains(&minutes) {
             return None;
         }

@@ -21,8 +21,9 @@ pub(super) async fn contribute(page: Page<(), Fleet>, topic: Rc<PageTopic>) -> C
         return Ok(Contribution::default());
     }
     let now = page.now();
-    let faults: Vec<_> =
-        now.unattended_faults().iter().filter(|fault| is_visible(&page.principal.stores, &fault.node)).collect();
+    // The page of upgrades makes an entry of its own, which says more.
+    let listed = now.unattended_faults().iter().filter(|fault| fault.kind != FaultKind::UpgradeStopped);
+    let faults: Vec<_> = listed.filter(|fault| is_visible(&page.principal.stores, &fault.node)).collect();
 
     let mut inbox = Vec::new();
     for alike in faults.chunk_by(|one, other| one.kind == other.kind && one.is_alarm == other.is_alarm) {

@@ -107,6 +107,13 @@ fn troubles_become_alarms_and_a_parked_document_is_put_away() {
         shows(&operator, "/alarms", "Acknowledged by operator").await;
         shows(&operator, "/nodes/trace?receipt=S1/2-3", "Waiting behind a parked document").await;
 
+        // A program for an earlier release sends the limits of fewer kinds.
+        operator.post("/alarms/limits", &[("backup_old", "77")]).await.expect("it is done");
+        operator.post("/alarms/limits", &[("till_silent", "66")]).await.expect("it is done");
+        assert!(operator.post("/alarms/limits", &[("till_silent", "")]).await.is_err());
+        shows(&operator, "/alarms", "value=\"77\"").await;
+        shows(&operator, "/alarms", "value=\"66\"").await;
+
         // The store passes it on, so the head office has to decide too.
         for node in ["S1", "/hq"] {
             let parked = shows(&operator, &format!("/nodes/actors?node={node}"), "value=\"S1/2 #").await;

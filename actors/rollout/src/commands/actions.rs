@@ -21,9 +21,7 @@ use crate::keys::ReleaseSigner;
 use crate::office::{releases, rollouts};
 use crate::pages::progress::{headline, state_text};
 use crate::release::{self, ReleaseVersion, this_platform};
-use crate::rules::{
-    DEFAULT_PATIENCE_MINUTES, DEFAULT_SOAK_MINUTES, DEFAULT_STAGES, FailedMachines, RolloutPhase, RolloutPlan,
-};
+use crate::rules::{DEFAULT_PATIENCE_MINUTES, DEFAULT_SOAK_MINUTES, DEFAULT_STAGES, FailedMachines, RolloutPlan};
 use crate::wire::CHUNK_BYTES;
 
 /// The log of changes has no name for a command.
@@ -175,6 +173,5 @@ async fn print_status(database: &Database) -> anyhow::Result<ExitCode> {
     let lines = render::text(&table.table());
     let (without_totals, _) = lines.trim_end().rsplit_once('\n').unwrap_or_default();
     println!("{}\n{without_totals}", headline(&l10n, rollout));
-    let has_halted = matches!(rollout.phase, RolloutPhase::Failed | RolloutPhase::Unproven);
-    Ok(if has_halted { ExitCode::FAILURE } else { ExitCode::SUCCESS })
+    Ok(if rollout.phase.has_halted() { ExitCode::FAILURE } else { ExitCode::SUCCESS })
 }

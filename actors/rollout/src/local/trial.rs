@@ -1,5 +1,6 @@
 //! The trial of a release, as the old program watches it. The new one runs as its child on the machine's real data.
 
+use std::convert::Infallible;
 use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::PathBuf;
@@ -24,6 +25,8 @@ const VERDICT_FILE: &str = "verdict.json";
 /// The error output of the latest trial goes to this file. The head office hears its end if the release has crashed.
 const LOG_FILE: &str = "trial.log";
 const LOG_END_BYTES: u64 = 240;
+const LOG_BYTES_MAX: u64 = 1 << 20;
+const LOG_CHECK_INTERVAL: Duration = Duration::from_millis(100);
 /// A trial that a power cut or a lost line has ended says nothing about the release, unless it happens this often.
 const TRIES_MAX: u32 = 3;
 const ORPHAN_POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -138,11 +141,14 @@ impl LocalInstallation {
         let terminal = tcgetattr(io::stdin()).ok();
         let mut command = tokio::process::Command::from(launcher::same_command(&self.folder, build));
         command.env_remove(ORDER_VARIABLE).env(WATCHER_VARIABLE, std::process::id().to_string());
-        command.stderr(File::create(self.folder.0.join(LOG_FILE))?);
+        let log = File::options().create(true).append(true).open(self.folder.0.join(LOG_FILE))?;
+        log.set_len(0)?;
+        command.stderr(log.try_clone()?);
         let mut child = command.kill_on_drop(true).spawn()?;
         let verdict = tokio::select! {
             biased;
             () = stop => TrialVerdict::Inconclusive,
+            never = limit_log(&log) => match never {},
             ended = tokio::time::timeout(self.settings.trial_timeout(), child.wait()) => {
                 self.judge(ended.ok().transpose()?)?
             }
@@ -162,7 +168,7 @@ impl LocalInstallation {
         log.seek(SeekFrom::Start(log.metadata()?.len().saturating_sub(LOG_END_BYTES)))?;
         let mut end = Vec::new();
         log.take(LOG_END_BYTES).read_to_end(&mut end)?;
-        Ok(String::from_utf8_lossy(&end).trim().replace(char::is_control, " "))
+        Ok(String::from_utf8_lossy(&end).trim().to_owned())
     }
 
     /// `status` is `None` if the release has run out of time.
@@ -181,5 +187,15 @@ impl LocalInstallation {
             Some(verdict) if status.is_some_and(|status| status.success()) => verdict,
             _ => TrialVerdict::NotReady(end),
         })
+    }
+}
+
+/// Empties the log whenever it is too long, so that a release that repeats an error cannot fill the disk.
+async fn limit_log(log: &File) -> Infallible {
+    loop {
+        tokio::time::sleep(LOG_CHECK_INTERVAL).await;
+        if log.metadata().is_ok_and(|metadata| metadata.len() > LOG_BYTES_MAX) {
+            log.set_len(0).ok();
+        }
     }
 }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use db::database::Database;
 use program::directory::DirectoryCache;
 use program::feature::NodeContext;
+use runtime::concerns::{Concern, Concerns};
 use runtime::disk::Disk;
 use sea_orm::DbErr;
 use tokio::sync::watch;
@@ -30,6 +31,7 @@ pub(crate) struct RolloutWatcher {
     pub(crate) directory: DirectoryCache,
     pub(crate) view: watch::Sender<Arc<RolloutOverview>>,
     online: OnlineNodes,
+    concerns: Concerns,
 }
 
 impl RolloutWatcher {
@@ -40,6 +42,7 @@ impl RolloutWatcher {
             directory: context.directory.clone(),
             view: watch::Sender::default(),
             online,
+            concerns: context.tree.concerns(),
         }
     }
 
@@ -53,7 +56,10 @@ impl RolloutWatcher {
 
     pub(crate) async fn tick(&self) -> Result<(), DbErr> {
         let reader = &self.database.reader;
-        let Some(stored) = rollouts::current(reader).await? else { return Ok(()) };
+        let stored = rollouts::current(reader).await?;
+        let is_halted = stored.as_ref().is_some_and(|stored| stored.rollout.phase.has_halted());
+        self.concerns.set(Concern::UpgradeStopped, is_halted.then(String::new));
+        let Some(stored) = stored else { return Ok(()) };
         let began = Instant::now();
         let online = (self.online)();
         if stored.rollout.phase == RolloutPhase::Running {

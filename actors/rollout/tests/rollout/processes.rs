@@ -59,6 +59,8 @@ fn fault_a_chain_is_upgraded_through_bad_releases_a_cut_line_and_power_cuts() {
         start(&later(1));
         chain.reaches("failed", &[("S1", "wrong_signature")]).await;
         assert!(line.received() < PADDING_BYTES / 2);
+        let has_alarm = async || chain.admin.page("/api/v1/alarms").await.contains("upgrade_stopped");
+        until("the alarm", async || has_alarm().await.then_some(())).await;
         assert!(chain.admin.page("/inbox").await.contains("An upgrade has stopped"));
         assert!(chain.try_rollout(&["status"]).is_err());
 
@@ -108,6 +110,7 @@ fn fault_a_chain_is_upgraded_through_bad_releases_a_cut_line_and_power_cuts() {
         join_all(other_tills.iter_mut().chain([&mut whole_till]).map(|till| sell_in_new_shift(till, 2))).await;
         chain.has_receipts(6 + 2 * other_tills.len() as u64).await;
         assert!(processes.iter_mut().all(|server| server.is_running()));
+        until("the end of the alarm", async || (!has_alarm().await).then_some(())).await;
         assert!(chain.rollout(&["status"]).contains("has passed all stages"));
         let log = chain.admin.page("/api/v1/changes?area=upgrades").await;
         assert!(log.contains(r#"["running","failed"]"#) && log.contains(r#""who":"admin""#), "{log}");
