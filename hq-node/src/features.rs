@@ -123,7 +123,11 @@ fn trade(context: &mut NodeContext, deps: &HqDeps, links: &DownlinksHandle) -> R
         context.tree.child(backoffice::voids::backfill(context.database.clone()));
         context.tree.child(backoffice::summing::old_cashiers(context.database.clone()));
         context.tree.child(backoffice::summing::chain(context.database.clone()));
-        context.tree.child(backoffice::indexing::task(context.database.clone(), backoffice::indexing::OFFICE_INTERVAL));
+        context.tree.child(backoffice::indexing::task(
+            context.database.clone(),
+            backoffice::indexing::OFFICE_INTERVAL,
+            context.partitions.clone(),
+        ));
         context.tree.child(backoffice::abandoned_shifts::watch(context));
     }
 

@@ -2,6 +2,7 @@
 
 pub(crate) mod m20261226_dispatch;
 pub(crate) mod m20270101_webhook_packs;
+pub(crate) mod m20270102_plain_packs;
 
 pub mod delivery;
 pub mod delivery_pause;

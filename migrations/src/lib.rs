@@ -121,6 +121,8 @@ impl MigratorTrait for ServerMigrator {
             Box::new(rollout::m20270101_rollouts::Migration),
             Box::new(receipt_index::m20270101_receipt_index::Migration),
             Box::new(stock::m20270101_stock_partitions::Migration),
+            Box::new(stock::m20270102_stock_sales_days::Migration),
+            Box::new(dispatch::m20270102_plain_packs::Migration),
         ]
     }
 }

@@ -6,6 +6,7 @@ pub(crate) mod m20261230_stock_origins;
 pub(crate) mod m20261231_stock_at_stores;
 pub(crate) mod m20261231_supplier_debts;
 pub(crate) mod m20270101_stock_partitions;
+pub(crate) mod m20270102_stock_sales_days;
 
 pub mod stock_balance;
 pub mod stock_change;

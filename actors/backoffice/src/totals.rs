@@ -15,6 +15,7 @@ use domain::receipt::account::MovementKind;
 use domain::receipt::off::OffBy;
 use domain::tender::{TenderKind, Wallet};
 use domain::word::word_of;
+use hashbrown::HashMap;
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use sea_orm::{DbErr, FromQueryResult, Value};
 
@@ -76,7 +77,7 @@ pub(crate) struct DayTotals {
     pub(crate) stores: BTreeMap<DayKey, Sums>,
     pub(crate) cashiers: BTreeMap<(DayKey, String), CashierSums>,
     pub(crate) hours: BTreeMap<(DayKey, i64, i64), Sums>,
-    pub(crate) items: BTreeMap<DayKey, BTreeMap<String, ItemSums>>,
+    pub(crate) items: BTreeMap<DayKey, HashMap<String, ItemSums>>,
     pub(crate) tenders: BTreeMap<(DayKey, String), Sums>,
     pub(crate) rates: BTreeMap<(DayKey, i64), Sums>,
     pub(crate) taxes: BTreeMap<TaxKey, TaxSums>,
@@ -144,7 +145,7 @@ impl DayTotals {
         let items = self.items.entry(day.clone()).or_default();
         let mut turnover: BTreeMap<i64, RateTurnover> = BTreeMap::new();
         for line in receipt.lines.iter().filter(|line| !line.voided) {
-            let item = items.entry(line.code.0.clone()).or_default();
+            let item = items.entry_ref(line.code.0.as_str()).or_default();
             item.name.clone_from(&line.name);
             item.quantity += match kind {
                 ReceiptKind::Sale => line.quantity.thousandths(),
@@ -220,9 +221,12 @@ impl DayTotals {
         }
         bulk::add(writes, &SALES_HOUR, rows).await?;
 
-        let mut rows: Vec<Value> = Vec::new();
+        let count: usize = self.items.values().map(HashMap::len).sum();
+        let mut rows: Vec<Value> = Vec::with_capacity(count * SALES_ITEM.width());
         for ((day, store), items) in self.items {
-            rows.reserve(items.len() * SALES_ITEM.width());
+            // Rows are locked in the order of their keys, which is also the quickest for the index.
+            let mut items = Vec::from_iter(items);
+            items.sort_unstable_by(|(one, _), (other, _)| one.cmp(other));
             for (code, item) in items {
                 rows.extend([day.into(), store.as_str().into(), code.into()]);
                 let sums = item.sums;

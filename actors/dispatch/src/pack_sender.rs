@@ -88,13 +88,13 @@ impl PackSender {
             return Ok(false);
         }
         let queue = PackQueue { database: &self.database, channel: hook.channel(), share };
-        let taken = queue.take(self.round_events.get()).await?;
+        let mut taken = queue.take(self.round_events.get()).await?;
         if taken.packs.is_empty() {
             return Ok(false);
         }
 
         let started = Instant::now();
-        let attempted = self.call_on_thread(taken.packs.clone(), receiver).await?;
+        let attempted = self.call_on_thread(std::mem::take(&mut taken.packs), receiver).await?;
         let is_heard = attempted.iter().any(|call| matches!(call.attempt, FirstAttempt::Delivered));
         let has_more = taken.has_more;
         self.round_events.update(|events| match started.elapsed() {

@@ -131,6 +131,7 @@ pub(crate) struct PackQueue<'a> {
 pub(crate) struct TakenPacks {
     pub(crate) packs: Vec<Model>,
     pub(crate) has_more: bool,
+    ids: Vec<String>,
     partitions: BTreeSet<u8>,
 }
 
@@ -177,6 +178,7 @@ impl PackQueue<'_> {
         if !ids.is_empty() {
             taken.packs = self.claim(ids, &taken.partitions).await?;
             taken.packs.sort_by(|one, other| one.id.cmp(&other.id));
+            taken.ids = taken.packs.iter().map(|pack| pack.id.clone()).collect();
         }
         Ok(taken)
     }
@@ -203,8 +205,7 @@ impl PackQueue<'_> {
     /// Removes packs whose calls were made. Fails if one of their leases was lost; the calls are then made again.
     pub(crate) async fn remove(&self, transaction: &DatabaseTransaction, taken: TakenPacks) -> Result<(), FenceError> {
         self.share.check_numbers(transaction, taken.partitions).await?;
-        let ids = taken.packs.into_iter().map(|pack| pack.id);
-        Entity::delete_many().filter(Column::Id.is_in(ids)).execute(transaction).await?;
+        Entity::delete_many().filter(Column::Id.is_in(taken.ids)).execute(transaction).await?;
         Ok(())
     }
 }

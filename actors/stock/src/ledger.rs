@@ -1,7 +1,11 @@
 //! Books movements: puts each in its place in time, values it and all that follow, and updates the sums.
 
+pub(crate) mod balance_cache;
+mod balance_rows;
+pub(crate) mod days;
 pub(crate) mod returns;
 pub(crate) mod revisions;
+mod row_buffer;
 mod stored;
 pub(crate) mod transit;
 mod writes;
@@ -9,8 +13,8 @@ mod writes;
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;
 
-use db::lookup::KeyedSelect;
 use db::{Executor, QueryExt};
+use hashbrown::HashMap;
 use messages::codec::{from_body, to_body};
 use sea_orm::{DbErr, FromQueryResult};
 use uuid::Uuid;
@@ -19,6 +23,8 @@ use crate::StockTransaction;
 use crate::ports::StockLevel;
 use crate::rows::{KEYS_MAX, in_keys, unreadable, values};
 use crate::rules::{MovementEffect, MovementLink, MovementType, StockBalance, StockMovement, StockValue};
+use balance_cache::CachedBalances;
+use balance_rows::{BalanceChange, BalanceColumns, EncodedBalance};
 use stored::{MovementTail, TailStart};
 pub(crate) use stored::{StoredMovement, booked_rank, newest_of_item, of_document};
 pub(crate) use writes::add_store;
@@ -29,7 +35,7 @@ const CHECKPOINT_INTERVAL: u64 = 32;
 /// Tills of one store report in no order. Receipts that are later than this are logged as a revaluation.
 const LATE_MS: i64 = 3_600_000;
 /// A posting holds this many balances in memory.
-const BALANCES_AT_ONCE: usize = 5_000;
+const BALANCES_AT_ONCE: usize = 10_000;
 /// A long document is worked through in steps of so many, which bounds its memory.
 pub(crate) const ITEMS_AT_ONCE: usize = 1_000;
 /// A fold looks this often for a balance in which no goods wait for their cost. The last try takes the whole history.
@@ -44,6 +50,13 @@ pub(crate) enum PostingCause {
     Rebuild,
     /// Returns that were just posted get the cost of their sales, which is no revaluation either.
     NewReturns,
+}
+
+impl PostingCause {
+    /// What is sold is soon sold again. A document or a rebuild would fill the cache with whole assortments.
+    fn caches_balances(self) -> bool {
+        matches!(self, PostingCause::Receipts | PostingCause::NewReturns)
+    }
 }
 
 /// Other movements take their cost from these, and must be booked again.
@@ -71,6 +84,8 @@ pub(crate) struct LedgerPosting<'a> {
     change: &'a StockTransaction,
     cause: PostingCause,
     writes: LedgerWrites,
+    /// While the posting is written, this has each of its stores.
+    known: HashMap<String, CachedBalances>,
     /// Their outgoing value has changed.
     sources: CostSources,
 }
@@ -98,7 +113,13 @@ pub(crate) async fn balances(
 
 impl<'a> LedgerPosting<'a> {
     pub(crate) fn new(change: &'a StockTransaction, cause: PostingCause) -> LedgerPosting<'a> {
-        LedgerPosting { change, cause, writes: LedgerWrites::default(), sources: CostSources::default() }
+        LedgerPosting {
+            change,
+            cause,
+            writes: LedgerWrites::default(),
+            known: HashMap::new(),
+            sources: CostSources::default(),
+        }
     }
 
     pub(crate) fn sums_of(&mut self, store: &str) -> &mut StoreSumChanges {
@@ -107,21 +128,65 @@ impl<'a> LedgerPosting<'a> {
 
     /// A movement with a known key replaces the cost and the link of that one. Returns what others must follow.
     pub(crate) async fn write(mut self, movements: Vec<StockMovement>) -> Result<CostSources, DbErr> {
-        let mut sorted = Vec::from_iter(movements.iter().rev());
-        sorted.sort_by_key(|movement| (&movement.store, &movement.item, movement.key));
-        sorted.dedup_by_key(|movement| (movement.key, &movement.store, &movement.item));
+        let sorted = in_posting_order(&movements);
+        self.read_versions(&sorted).await?;
+
         let by_item = Vec::from_iter(sorted.chunk_by(|one, other| one.item == other.item && one.store == other.store));
         let step = if matches!(self.cause, PostingCause::Document { .. }) { ITEMS_AT_ONCE } else { BALANCES_AT_ONCE };
         for items in by_item.chunks(step) {
-            for item in with_balances(&self.change.transaction, items).await? {
-                self.fold(item).await?;
-            }
+            self.fold_items(items).await?;
             if items.len() == step {
-                take(&mut self.writes).write(self.change).await?;
+                take(&mut self.writes).write(self.change, &mut self.known).await?;
             }
         }
-        self.writes.write(self.change).await?;
+        self.writes.write(self.change, &mut self.known).await?;
+        if self.cause.caches_balances() {
+            for (store, balances) in self.known {
+                self.change.balance_cache.put(store, balances);
+            }
+        }
         Ok(self.sources)
+    }
+
+    async fn read_versions(&mut self, sorted: &[&StockMovement]) -> Result<(), DbErr> {
+        let moved = sorted.chunk_by(|one, other| one.store == other.store).map(|of_store| of_store[0].store.as_str());
+        let stores = BTreeSet::from_iter(moved.chain(self.writes.stores()));
+        let versions = revisions::versions_of(&self.change.transaction, &stores).await?;
+        for (store, version) in stores.into_iter().zip(versions) {
+            self.known.insert(store.to_owned(), self.change.balance_cache.take(store, version));
+        }
+        Ok(())
+    }
+
+    fn cached(&self, movement: &StockMovement) -> Option<&EncodedBalance> {
+        self.known.get(&movement.store)?.get(&movement.item)
+    }
+
+    /// Tills overtake each other all day. The short tails that this needs are read together, after the other items.
+    async fn fold_items(&mut self, by_item: &[&[&StockMovement]]) -> Result<(), DbErr> {
+        let db = &self.change.transaction;
+        let unknown = Vec::from_iter(by_item.iter().map(|new| new[0]).filter(|first| self.cached(first).is_none()));
+        let mut read = balance_rows::read(db, &unknown).await?.into_iter();
+
+        let mut overtaken = Vec::new();
+        for new in by_item {
+            let item = match self.cached(new[0]) {
+                Some(cached) => ItemMovements::new(new, Some(cached))?,
+                None => ItemMovements::new(new, read.next().flatten().as_ref())?,
+            };
+            if overtaken.len() < ITEMS_AT_ONCE && item.late_by_ms.is_some_and(|late_ms| late_ms <= LATE_MS) {
+                overtaken.push(item);
+            } else {
+                self.fold(item).await?;
+            }
+        }
+
+        let starts = Vec::from_iter(overtaken.iter().map(|item| TailStart::of(item.new[0])));
+        let tails = stored::since_checkpoints(db, &starts).await?;
+        for (item, tail) in overtaken.into_iter().zip(tails) {
+            self.fold(ItemMovements { tail: Some(tail), ..item }).await?;
+        }
+        Ok(())
     }
 
     /// Returns a balance from which the new movements can be folded in, and the stored ones that follow it.
@@ -131,8 +196,8 @@ impl<'a> LedgerPosting<'a> {
         let start = TailStart::of(new[0]);
         let mut tail = match item.tail.take() {
             Some(tail) => tail,
-            None if item.late_by_ms().is_some() => stored::since_checkpoint(db, start).await?,
-            None => MovementTail { balance: item.before.clone(), rows: Vec::new(), reversed: BTreeSet::new() },
+            None if item.late_by_ms.is_some() => stored::since_checkpoint(db, start).await?,
+            None => MovementTail { balance: take(&mut item.balance), rows: Vec::new(), reversed: BTreeSet::new() },
         };
         if !new.iter().any(|movement| movement.may_cover()) && !tail.rows.iter().any(|row| row.movement.may_cover()) {
             return Ok(tail);
@@ -149,9 +214,8 @@ impl<'a> LedgerPosting<'a> {
 
     async fn fold(&mut self, mut movements: ItemMovements<'_>) -> Result<(), DbErr> {
         let MovementTail { mut balance, rows, mut reversed } = self.tail(&mut movements).await?;
-        let ItemMovements { new, before, .. } = movements;
+        let ItemMovements { new, late_by_ms, .. } = movements;
         let StockMovement { store, item, .. } = new[0];
-        let first_ms = new[0].key.at_ms;
         reversed.extend(
             new.iter().filter(|movement| movement.kind == MovementType::Reversal).map(|movement| movement.key.number),
         );
@@ -187,13 +251,15 @@ impl<'a> LedgerPosting<'a> {
                 Some(_) => rows.replace(movement, effect, checkpoint),
                 None => rows.add(movement, effect, checkpoint),
             }
-            if rows.is_full() {
-                take(rows).write(&self.change.transaction).await?;
+            for buffer in self.writes.buffers() {
+                if buffer.is_full() {
+                    Box::pin(buffer.flush(&self.change.transaction)).await?;
+                }
             }
         }
         let document = match self.cause {
             PostingCause::Document(id) => Some(id),
-            PostingCause::Receipts => (before.last_ms - first_ms > LATE_MS).then_some(0),
+            PostingCause::Receipts => (late_by_ms > Some(LATE_MS)).then_some(0),
             PostingCause::Rebuild | PostingCause::NewReturns => None,
         };
         if let Some(document) = document.filter(|_| revalued > 0) {
@@ -209,7 +275,7 @@ impl<'a> LedgerPosting<'a> {
                 fifo.minor()
             ]);
         }
-        self.record_balance(store, item, &before, &balance);
+        self.record_balance(&movements, &balance);
         Ok(())
     }
 
@@ -235,60 +301,59 @@ impl<'a> LedgerPosting<'a> {
         }
     }
 
-    fn record_balance(&mut self, store: &str, item: &str, before: &StockBalance, balance: &StockBalance) {
-        let quantity = balance.quantity();
+    fn record_balance(&mut self, movements: &ItemMovements<'_>, balance: &StockBalance) {
+        let ItemMovements { new, before, .. } = *movements;
+        let StockMovement { store, item, .. } = new[0];
+        let sums = self.writes.sums_of(store, self.change.closed);
+        let after = BalanceColumns::of(balance, sums.hold_last_sales(before.last_sales, new));
+        let change = BalanceChange { before, after };
+        let quantity = after.quantity;
         // A rebuild begins from nothing, so it would report every item of the store.
-        if quantity != before.quantity() && self.change.watcher.is_some() && self.cause != PostingCause::Rebuild {
-            self.sums_of(store).levels.push(StockLevel { item: item.to_owned(), quantity });
+        if quantity != before.quantity && self.change.watcher.is_some() && self.cause != PostingCause::Rebuild {
+            sums.levels.push(StockLevel { item: item.clone(), quantity });
         }
-        self.sums_of(store).replace_balance(item, before, balance);
-        self.writes.add_balance(store, item, balance);
+        sums.replace_balance(item, &change);
+
+        let encoded = self.writes.balances.add(new[0], balance, &change);
+        if let Some(known) = self.known.get_mut(store).filter(|_| self.cause.caches_balances()) {
+            known.insert(item, encoded);
+        }
     }
+}
+
+/// Sorts by store, item and key. Of movements with the same key, only the last stays.
+fn in_posting_order(movements: &[StockMovement]) -> Vec<&StockMovement> {
+    // They usually come in the order of their stores, so this leaves only short lists to sort.
+    let mut sorted = Vec::from_iter(movements);
+    sorted.sort_by_key(|movement| &movement.store);
+    for of_store in sorted.chunk_by_mut(|one, other| one.store == other.store) {
+        of_store.reverse();
+        of_store.sort_by_key(|movement| (&movement.item, movement.key));
+    }
+    sorted.dedup_by_key(|movement| (movement.key, &movement.store, &movement.item));
+    sorted
 }
 
 /// The new movements of one item in one store. They are in the order of their keys, and there is at least one.
 struct ItemMovements<'a> {
     new: &'a [&'a StockMovement],
-    before: StockBalance,
+    /// The fold takes this stored balance, unless it must begin further back.
+    balance: StockBalance,
+    before: BalanceColumns,
+    /// The first new movement precedes the last stored one by this much. It is `None` if it follows that.
+    late_by_ms: Option<i64>,
     /// It is set if it was read in advance.
     tail: Option<MovementTail>,
 }
 
-impl ItemMovements<'_> {
-    /// Returns by how much the first new movement precedes the last stored one, unless it follows that.
-    fn late_by_ms(&self) -> Option<i64> {
-        Some(self.before.last_ms - self.new[0].key.at_ms).filter(|late_ms| self.before.movements > 0 && *late_ms >= 0)
+impl<'a> ItemMovements<'a> {
+    fn new(new: &'a [&'a StockMovement], stored: Option<&EncodedBalance>) -> Result<ItemMovements<'a>, DbErr> {
+        let balance = stored.map(EncodedBalance::decode).transpose()?.unwrap_or_default();
+        let before = BalanceColumns::of(&balance, stored.map(|stored| stored.last_sales).unwrap_or_default());
+        let late_by_ms =
+            Some(balance.last_ms - new[0].key.at_ms).filter(|late_ms| balance.movements > 0 && *late_ms >= 0);
+        Ok(ItemMovements { new, balance, before, late_by_ms, tail: None })
     }
-}
-
-db::positional_row! {
-    struct BalanceBody {
-        balance: Vec<u8>,
-    }
-}
-
-/// Reads the balance of each item. Tills overtake each other all day, so it also reads the short tails that this needs.
-async fn with_balances<'a>(
-    db: &dyn Executor,
-    by_item: &[&'a [&'a StockMovement]],
-) -> Result<Vec<ItemMovements<'a>>, DbErr> {
-    let select =
-        KeyedSelect { columns: BalanceBody::COLUMNS, from: "stock_balance", filter: "store = $1 AND item = $2" };
-    let keys = by_item.iter().map(|new| values![&new[0].store, &new[0].item]).collect();
-    let mut items = Vec::with_capacity(by_item.len());
-    for (new, rows) in by_item.iter().zip(select.fetch_each::<BalanceBody>(db, keys).await?) {
-        let before = rows.first().map(|row| from_body(&row.balance)).transpose().map_err(unreadable)?;
-        items.push(ItemMovements { new, before: before.unwrap_or_default(), tail: None });
-    }
-
-    let mut overtaken = Vec::from_iter(&mut items);
-    overtaken.retain(|item| item.late_by_ms().is_some_and(|late_ms| late_ms <= LATE_MS));
-    overtaken.truncate(ITEMS_AT_ONCE);
-    let starts = Vec::from_iter(overtaken.iter().map(|item| TailStart::of(item.new[0])));
-    for (item, tail) in overtaken.into_iter().zip(stored::since_checkpoints(db, &starts).await?) {
-        item.tail = Some(tail);
-    }
-    Ok(items)
 }
 
 struct MergedMovement<'a> {

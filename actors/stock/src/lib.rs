@@ -68,6 +68,8 @@ use tokio::sync::OnceCell;
 use web::texts::{Language, Localizer, Texts};
 
 pub use crate::balances::{items_in_stock, on_hand};
+use crate::ledger::balance_cache::BalanceCache;
+pub use crate::ledger::days::day_sums_sql;
 use crate::locks::LockScope;
 pub use crate::metrics::register_metrics;
 use crate::pages::StockBackend;
@@ -152,6 +154,7 @@ pub struct Stock {
     database: Database,
     clock: Clock,
     backlog: Arc<SharedBacklog>,
+    balance_cache: Arc<BalanceCache>,
     watcher: Option<Arc<dyn LevelWatcher>>,
     /// A restore lists the documents that it has lost, so that somebody enters them again.
     lists_in_trail: bool,
@@ -166,6 +169,7 @@ struct StockTransaction {
     /// The last day of the closed periods.
     closed: Option<NaiveDate>,
     deposits: OnceCell<BTreeSet<String>>,
+    balance_cache: Arc<BalanceCache>,
     watcher: Option<Arc<dyn LevelWatcher>>,
     lists_in_trail: bool,
 }
@@ -203,7 +207,14 @@ impl StockTransaction {
 
 impl Stock {
     pub fn new(database: Database, clock: Clock) -> Stock {
-        Stock { database, clock, backlog: Arc::default(), watcher: None, lists_in_trail: true }
+        Stock {
+            database,
+            clock,
+            backlog: Arc::default(),
+            balance_cache: Arc::default(),
+            watcher: None,
+            lists_in_trail: true,
+        }
     }
 
     /// `watcher` hears of every level that this handle changes.
@@ -227,6 +238,7 @@ impl Stock {
             now: self.clock.now(),
             clock: self.clock.clone(),
             deposits: OnceCell::new(),
+            balance_cache: self.balance_cache.clone(),
             watcher: self.watcher.clone(),
             lists_in_trail: self.lists_in_trail,
         })

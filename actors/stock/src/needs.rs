@@ -14,7 +14,7 @@ use crate::rows::{KEYS_MAX, in_keys, sum, values};
 use crate::rules::document::outstanding;
 use crate::rules::supply::{DEMAND_DAYS, ItemDemand, WEEK_DAYS};
 use crate::setup::{self, SupplyTerms};
-use crate::{balances, documents, ledger, reservations};
+use crate::{balances, day_sums_sql, documents, ledger, reservations};
 
 const DAY_MS: i64 = 86_400_000;
 /// An item without a supplier is taken to arrive in two days, and to be ordered weekly.
@@ -107,9 +107,10 @@ async fn add_usage(
     today: NaiveDate,
     needs: &mut BTreeMap<String, ItemNeed>,
 ) -> Result<(), DbErr> {
+    let days = day_sums_sql("store = $1 AND day > $2");
     let text = format!(
-        "SELECT item, {} AS used, {} AS sent FROM stock_day WHERE store = $1 AND day > $2 \
-         AND kind IN ('sale', 'return', 'ingredient', 'dispatch') GROUP BY item",
+        "SELECT item, {} AS used, {} AS sent FROM {days} AS days \
+         WHERE kind IN ('sale', 'return', 'ingredient', 'dispatch') GROUP BY item",
         sum("-quantity"),
         sum("CASE WHEN kind = 'dispatch' THEN -quantity ELSE 0 END")
     );

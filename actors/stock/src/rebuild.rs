@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use db::QueryExt;
 use sea_orm::{DbErr, FromQueryResult};
 
-use crate::ledger::{CostSources, PostingCause, returns};
+use crate::ledger::{CostSources, PostingCause, days, returns};
 use crate::rows::{sum, values};
 use crate::rules::movements;
 use crate::sales::{RememberedReceipts, STEPS_MAX, cursors, post_stores};
@@ -48,6 +48,7 @@ pub(crate) async fn compute(change: &StockTransaction, only: Option<&str>) -> Re
 async fn clear(change: &StockTransaction, chosen: &str, store: &str) -> Result<(), DbErr> {
     let transaction = &change.transaction;
     let closed = change.closed.unwrap_or_default();
+    days::keep_last_sales(transaction, &format!("{chosen} AND day <= $2"), values![store, closed]).await?;
     for table in ["stock_movement", "stock_balance", "stock_cursor"] {
         db::sql(format!("DELETE FROM {table} WHERE {chosen}"), values![store]).execute(transaction).await?;
     }

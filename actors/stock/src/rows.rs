@@ -9,9 +9,15 @@ use serde::de::DeserializeOwned;
 /// One `IN` list takes at most this many keys.
 pub(crate) const KEYS_MAX: usize = 500;
 
+/// Some values of a row, as an array.
+macro_rules! row {
+    ($($value:expr),* $(,)?) => { [$(sea_orm::Value::from($value)),*] };
+}
+pub(crate) use row;
+
 /// The values of a statement.
 macro_rules! values {
-    ($($value:expr),* $(,)?) => { Vec::<sea_orm::Value>::from([$(sea_orm::Value::from($value)),*]) };
+    ($($value:expr),* $(,)?) => { Vec::<sea_orm::Value>::from($crate::rows::row![$($value),*]) };
 }
 pub(crate) use values;
 

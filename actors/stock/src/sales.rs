@@ -10,6 +10,7 @@ mod lines;
 mod pending;
 mod wrong_clocks;
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::mem::take;
 
@@ -29,6 +30,8 @@ pub(crate) use pending::RememberedReceipts;
 
 /// One step posts about this many. Documents wait for it, and so do incoming receipts if the database is a file.
 const STEP_RECEIPTS: usize = 500;
+/// A round begins early when this many have arrived. In smaller rounds a store seldom has two receipts to share its rows.
+const ROUND_RECEIPTS: usize = 5 * STEP_RECEIPTS;
 /// A step reads at least this many from each till, however many tills the store has.
 const TILL_RECEIPTS_MIN: usize = 25;
 /// One run takes at most this many steps, and the next run goes on.
@@ -156,7 +159,7 @@ struct NextReceipts<'a> {
     till: &'a mut TillCursor,
     limit: usize,
     /// Their moments are corrected where the till's clock was wrong.
-    receipts: Vec<PendingReceipt>,
+    receipts: Vec<PendingReceipt<'a>>,
 }
 
 /// Posts the next receipts of these stores, which `change` must have locked.
@@ -183,6 +186,7 @@ pub(crate) async fn post_stores(
     if !receipts.is_empty() {
         lines::book(change, cause, &receipts).await?;
     }
+    drop(receipts);
     bulk::write(db, &CURSOR, cursors).await?;
 
     for KeptStore { store, .. } in stores {
@@ -214,7 +218,7 @@ fn choose_pages(stores: &mut BTreeMap<String, Vec<TillCursor>>) -> Vec<NextRecei
 }
 
 /// Moves the cursors of one store's tills over their pages, and adds the receipts that must be booked to `receipts`.
-fn advance(pages: &mut [NextReceipts<'_>], receipts: &mut Vec<Receipt>) -> Result<PostingProgress, DbErr> {
+fn advance<'a>(pages: &mut [NextReceipts<'a>], receipts: &mut Vec<Cow<'a, Receipt>>) -> Result<PostingProgress, DbErr> {
     // All tills advance together. One that ran ahead would make every receipt of the others a late one.
     let full_pages = pages.iter().filter(|page| page.receipts.len() == page.limit);
     let reached_ms = full_pages.filter_map(|page| page.receipts.iter().map(|pending| pending.at_ms).max()).min();

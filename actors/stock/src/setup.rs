@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use db::bulk::{self, UpsertSpec};
+use db::lookup::LookupSpec;
 use db::{Executor, QueryExt, SelectExt};
 use domain::ids::StoreId;
 use domain::limits::QUANTITY_MAX;
@@ -17,7 +18,7 @@ use migrations::stock::{stock_recipe, stock_store, stock_terms};
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, QuerySelect};
 use web::rights::StoreScope;
 
-use crate::rows::{KEYS_MAX, from_json, in_keys, to_json, values};
+use crate::rows::{KEYS_MAX, from_json, in_keys, row, to_json, values};
 use crate::rules::recipe::{Recipe, Recipes};
 use crate::rules::supply::MarginRule;
 use crate::{Stock, StockError, StockTransaction, ledger, offers, settings};
@@ -79,15 +80,10 @@ async fn terms_rows(
         return stock_terms::Entity::find().filter(stock_terms::Column::Store.is_in(["", store])).fetch_all(db).await;
     };
 
-    let mut found: Vec<stock_terms::Model> = Vec::new();
-    for items in items.chunks(KEYS_MAX) {
-        let mut filter = in_keys(db, "item", items);
-        filter.and("store IN ('', ?)", store);
-        let text =
-            format!("SELECT store, item, supplier, price, pack, least_stock FROM stock_terms WHERE {}", filter.sql);
-        found.extend(db::sql(text, filter.values).fetch_rows(db).await?);
-    }
-    Ok(found)
+    let items = BTreeSet::from_iter(items);
+    let stores = BTreeSet::from(["", store]);
+    let keys = stores.iter().flat_map(|store| items.iter().flat_map(move |item| row![*store, *item])).collect();
+    LookupSpec::new("stock_terms", &["store", "item"], "stock_terms.*").fetch(db, keys).await
 }
 
 /// Returns SQL for the code of an item's supplier in a store, which is empty without one. Both arguments are SQL.
@@ -160,7 +156,7 @@ fn add_recipes(recipes: &mut Recipes, found: Vec<stock_recipe::Model>) -> Result
 /// Reads the recipes of these items and of their parts.
 pub(crate) async fn recipes_of(db: &dyn Executor, items: BTreeSet<&str>) -> Result<Recipes, DbErr> {
     let mut recipes = Recipes::default();
-    if db::sql("SELECT item FROM stock_recipe LIMIT 1", []).fetch_value::<String>(db).await?.is_none() {
+    if !has_recipes(db).await? {
         return Ok(recipes);
     }
 
@@ -185,6 +181,10 @@ pub(crate) async fn recipes_of(db: &dyn Executor, items: BTreeSet<&str>) -> Resu
         }
     }
     Ok(recipes)
+}
+
+pub(crate) async fn has_recipes(db: &dyn Executor) -> Result<bool, DbErr> {
+    Ok(db::sql("SELECT item FROM stock_recipe LIMIT 1", []).fetch_value::<String>(db).await?.is_some())
 }
 
 pub(crate) struct MarginSettings {

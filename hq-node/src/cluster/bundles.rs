@@ -16,8 +16,9 @@ use super::{Cluster, ClusterError, partition_subject};
 
 /// Further offers wait in their sessions.
 const WAITING_OFFERS_MAX: usize = 2_048;
-/// Offers gather for this long after others were sent.
-const GATHERING: Duration = Duration::from_millis(20);
+/// Offers gather for this long for each one that was just sent, so a lone store that catches up hardly waits.
+const GATHERING_PER_OFFER: Duration = Duration::from_millis(20);
+const GATHERING_MAX: Duration = Duration::from_millis(100);
 
 /// It is cheap to clone, and its task ends with the last clone.
 #[derive(Clone)]
@@ -105,11 +106,12 @@ fn into_messages(offers: Vec<QueuedOffer>) -> Vec<Vec<QueuedOffer>> {
 async fn gather_offers(cluster: Cluster, gateway: String, mut waiting: mpsc::Receiver<QueuedOffer>) {
     let mut offers = Vec::new();
     while waiting.recv_many(&mut offers, WAITING_OFFERS_MAX).await > 0 {
+        let gathering = GATHERING_MAX.min(GATHERING_PER_OFFER * offers.len() as u32);
         // A session has one offer at a time, which limits these tasks.
         for members in into_messages(std::mem::take(&mut offers)) {
             tokio::spawn(send_message(cluster.clone(), gateway.clone(), members));
         }
-        tokio::time::sleep(GATHERING).await;
+        tokio::time::sleep(gathering).await;
     }
 }
 

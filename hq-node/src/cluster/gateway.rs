@@ -18,7 +18,6 @@ use link::chain::ChainPosition;
 use link::document::{ENVELOPE_BYTES_MAX, NumberedDocument};
 use link::inbox::{self, CommittedBatch, TakeError};
 use link::intake::{DocumentIntake, GroupIntake};
-use messages::codec::from_body;
 use runtime::actor::{Actor, Scope};
 use runtime::spec::StartError;
 use serde::Serialize;
@@ -276,11 +275,12 @@ impl Actor for ResponseRouter {
         let courier = self.0.clone();
         scope.spawn(async move {
             let on_response = |message: Message| {
-                let Ok(OfferResponse { number, outcome, owned }) = from_body(&message.payload) else { return };
-                courier.publisher.learn_owner(owned);
-                // The offer may have given up and checked the cursor meanwhile.
-                if let Some(sender) = courier.remove_pending(number) {
-                    sender.send(outcome).ok();
+                for OfferResponse { number, outcome, owned } in OfferResponse::read_all(&message.payload) {
+                    courier.publisher.learn_owner(owned);
+                    // The offer may have given up and checked the cursor meanwhile.
+                    if let Some(sender) = courier.remove_pending(number) {
+                        sender.send(outcome).ok();
+                    }
                 }
             };
             courier.cluster.listen(answer_subject(&courier.cluster), on_response).await;

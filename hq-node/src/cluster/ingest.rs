@@ -14,12 +14,11 @@ use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use link::apply::Peer;
 use link::chain::ChainPosition;
-use link::document::NumberedDocument;
+use link::document::{BATCH_DOCUMENTS_MAX, NumberedDocument};
 use link::inbox::{self, CommittedBatch, TakeError};
 use link::intake::{DocumentIntake, GroupIntake};
 use link::notifier::Notifier;
 use link::session::LinkIncident;
-use messages::codec::to_body;
 use runtime::actor::{Actor, Scope};
 use runtime::spec::StartError;
 use serde::Serialize;
@@ -197,16 +196,16 @@ impl PullLoop {
     async fn finish_message(&self, message: jetstream::Message, offered: OfferMessage) {
         let cluster = &self.ports.cluster;
         let owned = PartitionBits::of(&cluster.owned.borrow());
-        let mut responses =
-            FuturesUnordered::from_iter(offered.offers.iter().map(|offer| self.respond_to(offer, owned)));
-        while let Some(response) = responses.next().await {
-            if response.outcome == BatchOutcome::Moved && offered.form == OfferForm::Single {
+        let responding = FuturesUnordered::from_iter(offered.offers.iter().map(|offer| self.respond_to(offer, owned)));
+        let mut answers = responding.ready_chunks(BATCH_DOCUMENTS_MAX);
+        while let Some(responses) = answers.next().await {
+            if responses[0].outcome == BatchOutcome::Moved && offered.form == OfferForm::Single {
                 // It waits at its own partition, where the next owner finds it.
                 message.ack_with(AckKind::Nak(None)).await.ok();
                 return;
             }
             // A gateway that misses this checks the cursor.
-            cluster.client.publish(offered.gateway.clone(), to_body(&response).into()).await.ok();
+            cluster.client.publish(offered.gateway.clone(), OfferResponse::to_payload(&responses).into()).await.ok();
         }
         message.ack().await.ok();
     }
@@ -274,7 +273,7 @@ impl PullLoop {
 /// Checks that `documents` continue the peer's chain at `cursor`.
 fn check_chain(peer: &Peer, cursor: ChainPosition, documents: &[NumberedDocument]) -> Result<(), TakeError> {
     let mut place = cursor;
-    for NumberedDocument { place: theirs, document } in documents {
+    for NumberedDocument { place: theirs, document, .. } in documents {
         if theirs.sequence != place.sequence + 1 {
             // An earlier part was lost: the store resumes at the cursor.
             return Err(TakeError::Overtaken);

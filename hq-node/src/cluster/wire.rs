@@ -205,6 +205,21 @@ pub(super) struct OfferResponse {
     pub(super) owned: PartitionBits,
 }
 
+impl OfferResponse {
+    /// A lone response is not put into a list, so that every version reads it.
+    pub(super) fn to_payload(responses: &[OfferResponse]) -> Vec<u8> {
+        match responses {
+            [response] => to_body(response),
+            several => to_body(&several),
+        }
+    }
+
+    /// A damaged message has no responses.
+    pub(super) fn read_all(payload: &[u8]) -> Vec<OfferResponse> {
+        from_body(payload).unwrap_or_else(|_| Vec::from_iter(from_body::<OfferResponse>(payload)))
+    }
+}
+
 impl BatchOutcome {
     pub(super) fn of(result: Result<CommittedBatch, TakeError>) -> BatchOutcome {
         match result {

@@ -143,7 +143,11 @@ fn business_days(context: &mut NodeContext, deps: &StoreDeps, links: &DownlinksH
 fn sales(context: &mut NodeContext, _: &StoreDeps) -> Registration {
     context.tree.group("trade", Strategy::OneForOne).child(backoffice::summing::old_cashiers(context.database.clone()));
     context.tree.child(backoffice::voids::backfill(context.database.clone()));
-    context.tree.child(backoffice::indexing::task(context.database.clone(), backoffice::indexing::STORE_INTERVAL));
+    context.tree.child(backoffice::indexing::task(
+        context.database.clone(),
+        backoffice::indexing::STORE_INTERVAL,
+        context.partitions.clone(),
+    ));
     let pages = backoffice::pages::at_store(context.database.reader.clone(), context.clock.clone());
     Ok(Some(pages.reports(ReportRegistry::with_homes(HOMES))))
 }

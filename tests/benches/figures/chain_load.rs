@@ -16,7 +16,7 @@ use head_office::LoadedOffice;
 use usage::ResourceUsage;
 use webhook_sink::WebhookSink;
 
-/// Connections, prepared statements and each store's first rows are made in this time, which is not measured.
+/// Connections and prepared statements are made in this time, which is not measured.
 const WARM_UP: Duration = Duration::from_secs(5);
 const SAMPLE_INTERVAL: Duration = Duration::from_millis(500);
 const WEBHOOK_BACKLOG: &str = "SUM(event_count) FROM webhook_pack";
@@ -102,43 +102,78 @@ impl LoadResult {
     }
 }
 
-/// Sends receipts as fast as a new head office takes them. Panics unless each counts once everywhere in the end.
-pub(crate) async fn run_load(plan: LoadPlan) -> LoadResult {
-    let sink = WebhookSink::start();
-    let office = LoadedOffice::start(plan, sink.address).await;
-    let generator = StoreGenerator::connect(plan, &office.link_urls()).await;
+/// A new head office with its stores, which send receipts as fast as it takes them, but only while it is measured.
+pub(crate) struct ChainLoad {
+    pub(crate) plan: LoadPlan,
+    sink: WebhookSink,
+    office: LoadedOffice,
+    generator: StoreGenerator,
+}
 
-    let turn = Turn::take();
-    generator.start_selling();
-    tokio::time::sleep(WARM_UP).await;
-    let used_before = office.usage().await;
-    let began = Instant::now();
-    let mut samples = Vec::new();
-    loop {
-        let acknowledged = generator.acknowledged();
+impl ChainLoad {
+    pub(crate) async fn start(plan: LoadPlan) -> ChainLoad {
+        let sink = WebhookSink::start();
+        let office = LoadedOffice::start(plan, sink.address).await;
+        let generator = StoreGenerator::connect(plan, &office.link_urls()).await;
+
+        let _turn = Turn::take();
+        generator.start_selling();
+        generator.until_all_tills_sold().await;
+        office.until_registered(generator.tills()).await;
+        tokio::time::sleep(WARM_UP).await;
+        generator.pause().await;
+        ChainLoad { plan, sink, office, generator }
+    }
+
+    /// Sells for the duration of the plan, and then waits for the receipts under way.
+    pub(crate) async fn measure(&self) -> LoadResult {
+        let ChainLoad { plan, office, generator, .. } = self;
+        let _turn = Turn::take();
+        let used_before = office.usage().await;
+        let began = Instant::now();
+        let mut samples = Vec::new();
+        generator.start_selling();
+        while began.elapsed() < plan.duration {
+            self.add_sample(&mut samples).await;
+            tokio::time::sleep(SAMPLE_INTERVAL).await;
+        }
+        generator.pause().await;
+        self.add_sample(&mut samples).await;
+
+        let used = office.usage().await.since(&used_before);
+        LoadResult {
+            database: office.describe_database().await,
+            samples,
+            used,
+            peak_memory_mib: office.peak_memory_mib(),
+        }
+    }
+
+    async fn add_sample(&self, samples: &mut Vec<LoadSample>) {
+        let acknowledged = self.generator.acknowledged();
         samples.push(LoadSample { at: Instant::now(), acknowledged, stock_lag: Duration::ZERO, webhook_backlog: 0 });
-        if plan.followers == ReceiptFollowers::All {
-            note_followers(&mut samples, &office, &sink).await;
+        if self.plan.followers == ReceiptFollowers::All {
+            note_followers(samples, &self.office, &self.sink).await;
         }
-        if began.elapsed() >= plan.duration {
-            break;
-        }
-        tokio::time::sleep(SAMPLE_INTERVAL).await;
     }
-    let used = office.usage().await.since(&used_before);
-    let sent = generator.finish().await;
-    drop(turn);
-    assert!(rate_over(&samples) > 0.0, "no receipt was acknowledged in {:?}: measure for longer", plan.duration);
 
-    check_ledger(&office, &sent).await;
-    if plan.followers == ReceiptFollowers::All {
-        check_followers(&office, &sink, &sent).await;
+    /// Panics unless each receipt counts once everywhere.
+    pub(crate) async fn finish(self) {
+        let sent = self.generator.finish().await;
+        check_ledger(&self.office, &sent).await;
+        if self.plan.followers == ReceiptFollowers::All {
+            check_followers(&self.office, &self.sink, &sent).await;
+        }
+        self.office.close().await;
+        self.sink.stop().await;
     }
-    let database = office.describe_database().await;
-    let peak_memory_mib = office.peak_memory_mib();
-    office.close().await;
-    sink.stop().await;
-    LoadResult { database, samples, used, peak_memory_mib }
+}
+
+pub(crate) async fn run_load(plan: LoadPlan) -> LoadResult {
+    let load = ChainLoad::start(plan).await;
+    let result = load.measure().await;
+    load.finish().await;
+    result
 }
 
 /// Fills in the last sample. Stock's lag is the larger of what it reports and what follows from the counts.
@@ -168,7 +203,7 @@ async fn check_followers(office: &LoadedOffice, sink: &WebhookSink, sent: &SentT
     };
     harness::eventually("stock and the webhook", 5 * PATIENCE, SAMPLE_INTERVAL, caught_up).await;
     office.assert_total("COUNT(*) FROM stock_movement WHERE till > 0", sent.lines).await;
-    office.assert_total("SUM(sold) FROM stock_day", sent.lines * 1_000).await;
+    office.assert_total(&format!("SUM(sold) FROM {} AS days", stock::day_sums_sql("TRUE")), sent.lines * 1_000).await;
     office.assert_total("SUM(given) FROM sales_promotion", sent.discounts_minor).await;
     assert_eq!(sink.received(), sent.receipts, "the webhook gets each receipt once");
 }

@@ -13,7 +13,7 @@ use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use link::apply::{Peer, PeerRole};
-use link::chain::ChainPosition;
+use link::chain::{BodyHash, ChainPosition};
 use link::document::{BATCH_DOCUMENTS_MAX, NumberedDocument, Origin, ReceivedDocument};
 use link::inbox;
 use messages::v1::document::Document;
@@ -115,7 +115,9 @@ fn numbered(before: ChainPosition, number: u64) -> NumberedDocument {
     let store = StoreId::new("S1").expect("a code");
     // The store has only one till, whose chain is also the store's.
     let origin = Origin { store, till: TillId(1), sequence: place.sequence, chain: place.chain };
-    NumberedDocument { place, document: ReceivedDocument { id, type_id, schema: 1, origin, created_ms: 0, body } }
+    let body_hash = Some(BodyHash::of(&body));
+    let document = ReceivedDocument { id, type_id, schema: 1, origin, created_ms: 0, body };
+    NumberedDocument { place, document, body_hash }
 }
 
 /// The receipt with this number in a store.

@@ -1,13 +1,14 @@
 //! The rate that a head office sustains with stock, promotions and a webhook, beside its rate without them.
 //!
-//! `OPENSTORE_BENCH_SECONDS`, `_STORES`, `_PROCESSES` and `_EVENTS_PER_CALL` change the run.
+//! `OPENSTORE_BENCH_SECONDS`, `_STORES`, `_ITEMS`, `_PROCESSES` and `_EVENTS_PER_CALL` change the run.
 
 use std::time::Duration;
 
 use crate::chain_load::{LoadPlan, ReceiptFollowers, bench_setting, events_per_call, rate_over, run_load};
 use crate::table::Table;
 
-/// The run without followers takes this part of the time. Its database stays smaller, which favours it.
+/// A run without followers takes this part of the time. Its database stays smaller, which favours it. There is one
+/// before and one after, because a shared machine's speed drifts.
 const BASELINE_DIVISOR: u32 = 5;
 const SHOWN_PERIODS: usize = 10;
 const STOCK_LAG_AIM: Duration = Duration::from_secs(5);
@@ -19,13 +20,13 @@ pub(crate) async fn measure(table: &mut Table) {
         followers: ReceiptFollowers::All,
         duration: Duration::from_secs(bench_setting("SECONDS", 600)),
     };
-    let baseline =
-        run_load(LoadPlan { followers: ReceiptFollowers::None, duration: plan.duration / BASELINE_DIVISOR, ..plan })
-            .await;
+    let baseline = LoadPlan { followers: ReceiptFollowers::None, duration: plan.duration / BASELINE_DIVISOR, ..plan };
+    let before = run_load(baseline).await;
     let full = run_load(plan).await;
+    let after = run_load(baseline).await;
 
     let with = rate_over(&full.samples);
-    let without = rate_over(&baseline.samples);
+    let without = rate_over(&before.samples).midpoint(rate_over(&after.samples));
     table.row(
         "receipts with all that follows",
         format!("{with:.0} /s"),
@@ -39,7 +40,7 @@ pub(crate) async fn measure(table: &mut Table) {
     let periods = full.samples.chunks_exact((full.samples.len() / SHOWN_PERIODS).max(2));
     let rates = Vec::from_iter(periods.map(|period| format!("{:.0}", rate_over(period))));
     table.note(format!("receipts a second as the run went on: {}", rates.join(", ")));
-    for (label, result) in [("with", &full), ("without", &baseline)] {
+    for (label, result) in [("with", &full), ("without, before", &before), ("without, after", &after)] {
         for line in result.costs() {
             table.note(format!("{label}: {line}"));
         }

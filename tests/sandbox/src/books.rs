@@ -170,7 +170,7 @@ impl Books {
         let last = |(key, steps): (&(String, String), &Vec<(i64, Held)>)| (key.clone(), steps[steps.len() - 1].1);
         let now: BTreeMap<_, _> = history.iter().map(last).filter(|(_, held)| *held != [0; 3]).collect();
         let sums = ["quantity", "average", "fifo"].map(|column| format!("CAST(SUM({column}) AS BIGINT)")).join(", ");
-        for table in ["stock_balance", "stock_day"] {
+        for table in ["stock_balance", &all_day_sums()] {
             let found = self
                 .rows::<(String, String, i64, i64, i64)>(&format!(
                     "SELECT store, item, {sums} FROM {table} GROUP BY 1, 2"
@@ -211,4 +211,12 @@ pub fn assert_same(found: &History, expected: &History, what: &str) {
     if let Some((_, key, found, expected)) = found.keys().chain(expected.keys()).filter_map(difference).min() {
         panic!("{what}: {key:?} has {found:?} in place of {expected:?}");
     }
+}
+
+/// Names the sums of all days as a table with the columns of `stock_day`, and one row for each key.
+pub fn all_day_sums() -> String {
+    let sums =
+        ["quantity", "average", "fifo", "sold", "revenue"].map(|it| format!("CAST(SUM({it}) AS BIGINT) AS {it}"));
+    let key = "store, day, kind, item, about";
+    format!("(SELECT {key}, {} FROM {} AS parts GROUP BY {key}) AS days", sums.join(", "), stock::day_sums_sql("TRUE"))
 }

@@ -12,7 +12,7 @@ use messages::codec::stored::compress;
 use messages::codec::to_body;
 use messages::v1::document::ReceiptParked;
 use messages::v1::receipt::Receipt;
-use receipt_index::DigestBatch;
+use receipt_index::{DigestBatch, DigestRows};
 use sea_orm::{DatabaseTransaction, DbErr, Value};
 use trade::receipts::StoredReceiptKind;
 
@@ -91,12 +91,13 @@ impl<'a> LedgerBatch<'a> {
     pub(super) async fn write(self, transaction: &DatabaseTransaction, tills: TillStates) -> Result<(), DbErr> {
         let mut writes = Writes::new(transaction);
         // The sums come first, because the bodies of a large batch are being compressed on another thread.
-        // The digests are made while the database works on the sums.
-        let (sums_written, digests) = tokio::join!(biased; self.totals.write(&mut writes), digests_of(&self.receipts));
-        sums_written?;
+        self.totals.write(&mut writes).await?;
+        // The digests are made while the database stores the receipts.
+        let rows = self.receipts.iter().flat_map(receipt_row).collect();
+        let (stored, digests) =
+            tokio::join!(biased; bulk::add(&mut writes, &RECEIPT, rows), digests_of(&self.receipts));
+        stored?;
         digests.write(&mut writes).await?;
-        let rows = self.receipts.into_iter().flat_map(receipt_row).collect();
-        bulk::add(&mut writes, &RECEIPT, rows).await?;
         bulk::add(&mut writes, &VOIDED_LINE, self.voids).await?;
         bulk::add(&mut writes, &SOLD_SERIAL, self.serials).await?;
         self.marks.release_claims(&mut writes).await?;
@@ -109,7 +110,7 @@ impl<'a> LedgerBatch<'a> {
     }
 }
 
-async fn digests_of(receipts: &[NewReceipt<'_>]) -> DigestBatch {
+async fn digests_of(receipts: &[NewReceipt<'_>]) -> DigestRows {
     let mut digests = DigestBatch::default();
     for (nth, new) in (1..).zip(receipts) {
         digests.add(new.receipt, new.kind);
@@ -117,10 +118,10 @@ async fn digests_of(receipts: &[NewReceipt<'_>]) -> DigestBatch {
             tokio::task::yield_now().await;
         }
     }
-    digests
+    digests.into_rows()
 }
 
-fn receipt_row(NewReceipt { receipt, kind, body }: NewReceipt<'_>) -> [Value; 13] {
+fn receipt_row(NewReceipt { receipt, kind, body }: &NewReceipt<'_>) -> [Value; 13] {
     let body = match body {
         ReceiptBody::AsReceived(document) => document.stored_body().to_vec(),
         ReceiptBody::Encoded => compress(&to_body(receipt)),

@@ -53,6 +53,12 @@ impl MarkChanges {
 
     /// The units that these receipts had claimed are sold or free now.
     pub(super) async fn release_claims(&self, writes: &mut Writes<'_>) -> Result<(), DbErr> {
+        // Most shops have no marked goods, and asking is quicker than binding hundreds of ids.
+        if self.ended.len() > CLAIM_IDS_MIN
+            && mark_claim::Entity::find().fetch_optional(writes.transaction()).await?.is_none()
+        {
+            return Ok(());
+        }
         for chunk in self.ended.chunks(VARIABLES_MAX / 2) {
             // A few lengths give a few texts, which stay compiled. A repeated id changes nothing.
             let padded = chunk.iter().copied().cycle().take(chunk.len().next_power_of_two().max(CLAIM_IDS_MIN));

@@ -1,21 +1,25 @@
-//! Bulk inserts. SQLite gets a VALUES list. PostgreSQL gets one array per column, so its statement is the same for any
-//! number of rows and is planned once.
+//! Bulk inserts. SQLite gets a VALUES list. PostgreSQL gets one array per column, so its statement hardly depends on
+//! the number of rows and stays planned.
+
+pub(crate) mod arrays;
 
 use std::fmt::Write as _;
+use std::vec;
 
-use sea_orm::sea_query::ArrayType;
+use futures_util::future::join;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbBackend, DbErr, Value};
 
 use crate::writes::Writes;
 use crate::{QueryExt, RawSql};
+use arrays::BoundRows;
 
 /// SQLite's limit on bound values per statement (PostgreSQL allows 65,535).
 pub const VARIABLES_MAX: usize = 32_766;
 /// Rows per insert for SQLite. The driver keeps its last 100 statements compiled, and one of thousands of rows would
 /// take megabytes without ever being used again.
 const INSERT_ROWS: usize = 64;
-/// A long list of rows begins with inserts of this size, because each statement is handed to another thread and back.
-const LONG_INSERT_ROWS: usize = 512;
+/// A long list of rows begins with larger inserts, because each statement is handed to another thread and back.
+const FULL_INSERT_ROWS: [usize; 3] = [512, 192, INSERT_ROWS];
 const PADDED_ROWS: [usize; 3] = [1, 16, INSERT_ROWS];
 
 /// Describes an insert or upsert. A row's values come in the order `key`, `new`, `add`, `replace`. Table and column
@@ -53,7 +57,8 @@ impl UpsertSpec {
         [self.key, self.new, self.add, self.replace].concat()
     }
 
-    fn sql(&self, rows: &str) -> String {
+    /// Returns the statement for `rows`, which is a VALUES list or a query with a WHERE.
+    pub fn sql(&self, rows: &str) -> String {
         let mut sql = format!("INSERT INTO {} ({}) {rows}", self.table, self.columns().join(","));
         if !self.key.is_empty() {
             let added = self.add.iter().map(|name| format!("{name} = {}.{name} + excluded.{name}", self.table));
@@ -63,6 +68,34 @@ impl UpsertSpec {
             write!(sql, " ON CONFLICT ({}) DO {action}", self.key.join(",")).expect("writing to a string cannot fail");
         }
         sql
+    }
+}
+
+/// A statement that takes any number of rows.
+#[derive(Clone, Copy, Debug)]
+pub enum BulkStatement<'a> {
+    Upsert(&'a UpsertSpec),
+    /// In `text`, `{rows}` stands for a query with the columns `column1`, `column2` and so on. Each bound value costs a
+    /// twentieth of a row's time, so the hottest statements work out the others from a few.
+    Custom {
+        text: &'static str,
+        width: usize,
+    },
+}
+
+impl BulkStatement<'_> {
+    fn width(self) -> usize {
+        match self {
+            BulkStatement::Upsert(spec) => spec.width(),
+            BulkStatement::Custom { width, .. } => width,
+        }
+    }
+
+    fn sql(self, rows: &str) -> String {
+        match self {
+            BulkStatement::Upsert(spec) => spec.sql(rows),
+            BulkStatement::Custom { text, .. } => text.replace("{rows}", rows),
+        }
     }
 }
 
@@ -87,13 +120,26 @@ pub fn places(sql: &mut String, backend: DbBackend, rows: usize, width: usize) {
 
 /// Write rows, given as a flat list of values in column order.
 pub async fn write(transaction: &DatabaseTransaction, spec: &UpsertSpec, values: Vec<Value>) -> Result<(), DbErr> {
+    execute(transaction, BulkStatement::Upsert(spec), values).await
+}
+
+/// Like [`write`], for any statement. It may run several times, each for a part of the rows.
+pub async fn execute(
+    transaction: &DatabaseTransaction,
+    statement: BulkStatement<'_>,
+    values: Vec<Value>,
+) -> Result<(), DbErr> {
     let mut writes = Writes::new(transaction);
-    add(&mut writes, spec, values).await?;
+    add_statement(&mut writes, statement, values).await?;
     writes.flush().await
 }
 
 /// Like [`write`], as part of a batch of writes.
 pub async fn add(writes: &mut Writes<'_>, spec: &UpsertSpec, values: Vec<Value>) -> Result<(), DbErr> {
+    add_statement(writes, BulkStatement::Upsert(spec), values).await
+}
+
+async fn add_statement(writes: &mut Writes<'_>, spec: BulkStatement<'_>, values: Vec<Value>) -> Result<(), DbErr> {
     let width = spec.width();
     let backend = writes.transaction().get_database_backend();
     if backend == DbBackend::Postgres {
@@ -101,25 +147,34 @@ pub async fn add(writes: &mut Writes<'_>, spec: &UpsertSpec, values: Vec<Value>)
     }
 
     let mut values = values.into_iter();
-    while values.len() >= width {
-        let left = values.len() / width;
-        let count = if left >= LONG_INSERT_ROWS { LONG_INSERT_ROWS } else { left.min(INSERT_ROWS) };
-        let insert = sqlite_insert(spec, values.by_ref().take(count * width).collect(), width);
-        if count < INSERT_ROWS {
-            return writes.add(insert).await;
-        }
+    let mut next = next_full_insert(spec, &mut values);
+    while let Some(insert) = next {
         // Outside the batch a full insert always has the same text, so it is compiled once.
         writes.flush().await?;
-        insert.execute(writes.transaction()).await?;
+        // SQLite has a thread of its own, so the next insert is made meanwhile.
+        let making = async { next_full_insert(spec, &mut values) };
+        let (written, made) = join(insert.execute(writes.transaction()), making).await;
+        written?;
+        next = made;
     }
-    Ok(())
+    if values.len() < width {
+        return Ok(());
+    }
+    writes.add(sqlite_insert(spec, values.collect(), width)).await
+}
+
+/// Returns `None` once fewer than [`INSERT_ROWS`] are left.
+fn next_full_insert(spec: BulkStatement<'_>, values: &mut vec::IntoIter<Value>) -> Option<RawSql> {
+    let width = spec.width();
+    let count = FULL_INSERT_ROWS.into_iter().find(|count| count * width <= values.len())?;
+    Some(sqlite_insert(spec, values.take(count * width).collect(), width))
 }
 
 /// Rows are padded to one of a few counts. A batch then has a text that SQLite has compiled before, though no two
 /// receipts have the same number of lines.
-fn sqlite_insert(spec: &UpsertSpec, mut values: Vec<Value>, width: usize) -> RawSql {
+fn sqlite_insert(spec: BulkStatement<'_>, mut values: Vec<Value>, width: usize) -> RawSql {
     let count = values.len() / width;
-    if count == LONG_INSERT_ROWS {
+    if count > INSERT_ROWS {
         return long_sqlite_insert(spec, values, width);
     }
     dates_as_text(&mut values);
@@ -134,20 +189,32 @@ fn sqlite_insert(spec: &UpsertSpec, mut values: Vec<Value>, width: usize) -> Raw
     crate::sql(spec.sql(&rows), values)
 }
 
-/// Sorted rows often begin alike, as with their day and store. Such columns are bound once, since the driver takes about
-/// as long to bind a row as SQLite does to store it.
-fn long_sqlite_insert(spec: &UpsertSpec, values: Vec<Value>, width: usize) -> RawSql {
-    let is_shared = |column: &usize| values.chunks(width).all(|row| row[*column] == values[*column]);
-    let shared = (0..width - 1).take_while(is_shared).count();
-    let mut bound = values;
-    let mut columns = (0..width).cycle().enumerate();
-    bound.retain(|_| columns.next().is_some_and(|(index, column)| index < width || column >= shared));
+/// Sorted rows often have columns in common, such as their day and store. Those are bound once, since the driver takes
+/// about as long to bind a row as SQLite does to store it.
+fn long_sqlite_insert(spec: BulkStatement<'_>, values: Vec<Value>, width: usize) -> RawSql {
+    let count = values.len() / width;
+    let shared = shared_columns(&values, width);
+    let mut bound = Vec::with_capacity(values.len());
+    let mut columns = Vec::new();
+    let mut listed = 0;
+    for (index, is_shared) in shared.iter().enumerate() {
+        if *is_shared {
+            bound.push(values[index].clone());
+            columns.push(format!("? AS column{}", index + 1));
+        } else {
+            listed += 1;
+            columns.push(format!("column{listed} AS column{}", index + 1));
+        }
+    }
+    bound.extend(
+        values.into_iter().zip(shared.iter().cycle()).filter(|(_, is_shared)| !**is_shared).map(|(value, _)| value),
+    );
     dates_as_text(&mut bound);
 
     let mut rows = String::new();
-    places(&mut rows, DbBackend::Sqlite, LONG_INSERT_ROWS, width - shared);
+    places(&mut rows, DbBackend::Sqlite, count, listed);
     // Without a WHERE, the ON of an upsert would be read as that of a join.
-    crate::sql(spec.sql(&format!("SELECT {}* FROM ({rows}) WHERE TRUE", "?,".repeat(shared))), bound)
+    crate::sql(spec.sql(&format!("SELECT {} FROM ({rows}) WHERE TRUE", columns.join(","))), bound)
 }
 
 /// SQLite keeps a date as text. The driver is slow to format one, and most rows have the date of the row before.
@@ -163,71 +230,15 @@ fn dates_as_text(values: &mut [Value]) {
     }
 }
 
-/// Splits a flat list of rows into its columns.
-pub(crate) fn into_columns(values: Vec<Value>, width: usize) -> Vec<Vec<Value>> {
-    let mut columns: Vec<Vec<Value>> = (0..width).map(|_| Vec::with_capacity(values.len() / width)).collect();
-    for (index, value) in values.into_iter().enumerate() {
-        columns[index % width].push(value);
-    }
-    columns
+/// Tells for each column whether it can be bound once for all rows. At least one is not, and so gives their number.
+fn shared_columns(values: &[Value], width: usize) -> Vec<bool> {
+    let is_alike = |column: usize| values.chunks(width).all(|row| row[column] == values[column]);
+    let mut shared = Vec::from_iter((0..width).map(is_alike));
+    shared[0] &= shared.contains(&false);
+    shared
 }
 
-fn postgres_insert(spec: &UpsertSpec, values: Vec<Value>) -> Result<RawSql, DbErr> {
-    let mut selected = Vec::new();
-    let mut arrays = BoundArrays::default();
-    for (number, mut column) in into_columns(values, spec.width()).into_iter().enumerate() {
-        if column.iter().all(Value::is_some) {
-            selected.push(format!("c{number}"));
-        } else {
-            // The driver's arrays hold no nulls.
-            let is_null = column.iter().map(|value| Value::from(!value.is_some())).collect();
-            for value in &mut column {
-                if !value.is_some() {
-                    *value = value.dummy_value();
-                }
-            }
-            selected.push(format!("CASE WHEN n{number} THEN NULL ELSE c{number} END"));
-            arrays.bind(format!("n{number}"), is_null)?;
-        }
-        arrays.bind(format!("c{number}"), column)?;
-    }
-
-    let rows = format!("SELECT {} FROM {}", selected.join(","), arrays.unnest("r"));
-    Ok(crate::sql(spec.sql(&rows), arrays.values))
-}
-
-/// Collects the arguments of PostgreSQL's `UNNEST`.
-#[derive(Default)]
-pub(crate) struct BoundArrays {
-    names: Vec<String>,
-    placeholders: Vec<String>,
-    pub(crate) values: Vec<Value>,
-}
-
-impl BoundArrays {
-    pub(crate) fn unnest(&self, alias: &str) -> String {
-        format!("UNNEST({}) AS {alias}({})", self.placeholders.join(","), self.names.join(","))
-    }
-
-    pub(crate) fn bind(&mut self, name: String, column: Vec<Value>) -> Result<(), DbErr> {
-        let (array_type, type_name) = array_type_of(&column[0])?;
-        self.values.push(Value::Array(array_type, Some(Box::new(column))));
-        self.placeholders.push(format!("${}::{type_name}[]", self.values.len()));
-        self.names.push(name);
-        Ok(())
-    }
-}
-
-/// A column's array type and the PostgreSQL name of its element type.
-fn array_type_of(value: &Value) -> Result<(ArrayType, &'static str), DbErr> {
-    match value {
-        Value::Bool(_) => Ok((ArrayType::Bool, "boolean")),
-        Value::Int(_) => Ok((ArrayType::Int, "integer")),
-        Value::BigInt(_) => Ok((ArrayType::BigInt, "bigint")),
-        Value::String(_) => Ok((ArrayType::String, "text")),
-        Value::Bytes(_) => Ok((ArrayType::Bytes, "bytea")),
-        Value::Uuid(_) => Ok((ArrayType::Uuid, "uuid")),
-        Value::ChronoDate(_) => Ok((ArrayType::ChronoDate, "date")),
-        other => Err(DbErr::Type(format!("bulk inserts do not support {other:?}"))),
-    }
+fn postgres_insert(spec: BulkStatement<'_>, values: Vec<Value>) -> Result<RawSql, DbErr> {
+    let rows = BoundRows::new(values, spec.width())?;
+    Ok(crate::sql(spec.sql(&rows.select()), rows.values))
 }

@@ -5,8 +5,8 @@
 
 use sea_orm::{DatabaseTransaction, DbBackend, DbErr, FromQueryResult, QueryResult, Value};
 
-use crate::bulk::{self, BoundArrays};
-use crate::{Executor, QueryExt, RawSql};
+use crate::bulk::arrays::BoundRows;
+use crate::{Executor, QueryExt, RawSql, bulk};
 
 /// A statement for SQLite has room for one of these numbers of keys.
 const PADDED_KEYS: [usize; 4] = [1, 8, 64, KEYS_MAX];
@@ -125,13 +125,10 @@ impl KeyedSelect<'_> {
 
     fn postgres_select(self, keys: Vec<Value>, width: usize, clause: &str) -> Result<RawSql, DbErr> {
         let KeyedSelect { columns, from, filter } = self;
-        let mut arrays = BoundArrays::default();
-        for (column, number) in bulk::into_columns(keys, width).into_iter().zip(1..) {
-            arrays.bind(format!("column{number}"), column)?;
-        }
+        let wanted = BoundRows::new(keys, width)?;
         let search = format!("SELECT {columns} FROM {from} WHERE {filter} {clause}").replace('$', KEY_COLUMN);
-        let text = format!("SELECT found.* FROM {}, LATERAL ({search}) AS found", arrays.unnest("wanted"));
-        Ok(crate::sql(text, arrays.values))
+        let text = format!("SELECT found.* FROM ({}) AS wanted, LATERAL ({search}) AS found", wanted.select());
+        Ok(crate::sql(text, wanted.values))
     }
 }
 

@@ -4,14 +4,24 @@
 //! `chain(n) = first 16 bytes of SHA-256( chain(n-1) ‖ n as u64 little-endian ‖ id ‖ SHA-256(body) )`, `chain(0)` =
 //! zeros. Specified in `docs/reference/protocol.md`.
 
+use ring::digest::{Context, SHA256, digest};
 use sea_orm::DbErr;
-use sha2::{Digest, Sha256};
 use uuid::Uuid;
 
 pub type ChainHash = [u8; 16];
 
 /// The chain before the first document.
 pub const START: ChainHash = [0; 16];
+
+/// The SHA-256 of a document's body. A document is in two chains, its till's and its link's, and both take this.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct BodyHash([u8; 32]);
+
+impl BodyHash {
+    pub fn of(body: &[u8]) -> BodyHash {
+        BodyHash(digest(&SHA256, body).as_ref().try_into().expect("a SHA-256 has 32 bytes"))
+    }
+}
 
 /// A position in a chain: a document's sequence number and the hash there. Sequence 0 is before the first document.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -23,15 +33,18 @@ pub struct ChainPosition {
 impl ChainPosition {
     /// The position after appending the document with this id and body.
     pub fn next(&self, id: Uuid, body: &[u8]) -> ChainPosition {
+        self.next_hashed(id, BodyHash::of(body))
+    }
+
+    pub(crate) fn next_hashed(&self, id: Uuid, body: BodyHash) -> ChainPosition {
         let sequence = self.sequence + 1;
-        let digest = Sha256::new()
-            .chain_update(self.chain)
-            .chain_update(sequence.to_le_bytes())
-            .chain_update(id.as_bytes())
-            .chain_update(Sha256::digest(body))
-            .finalize();
+        let mut hasher = Context::new(&SHA256);
+        hasher.update(&self.chain);
+        hasher.update(&sequence.to_le_bytes());
+        hasher.update(id.as_bytes());
+        hasher.update(&body.0);
         let mut chain = START;
-        chain.copy_from_slice(&digest[..16]);
+        chain.copy_from_slice(&hasher.finish().as_ref()[..16]);
         ChainPosition { sequence, chain }
     }
 

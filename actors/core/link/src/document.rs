@@ -3,7 +3,7 @@
 use domain::ids::{StoreId, TillId};
 use uuid::Uuid;
 
-use crate::chain::ChainPosition;
+use crate::chain::{BodyHash, ChainPosition};
 
 /// Longest body of a frame in bytes, before and after compression; larger things go in several frames.
 pub const BODY_BYTES_MAX: usize = 1 << 20;
@@ -45,4 +45,12 @@ pub struct ReceivedDocument {
 pub struct NumberedDocument {
     pub place: ChainPosition,
     pub document: ReceivedDocument,
+    /// The session that has checked the link's chain leaves this for the check of the till's. It is never sent.
+    pub body_hash: Option<BodyHash>,
+}
+
+impl NumberedDocument {
+    pub fn new(place: ChainPosition, document: ReceivedDocument) -> NumberedDocument {
+        NumberedDocument { place, document, body_hash: None }
+    }
 }

@@ -131,8 +131,8 @@ pub async fn take(
     if batch.is_empty() {
         return Ok(CommittedBatch { place: before, ..CommittedBatch::default() });
     }
-    let group = [PeerBatch::new(peer, before, batch)?];
-    Ok(take_group(database, &PartitionShare::Whole, apply, &group).await?.remove(0))
+    let group = vec![PeerBatch::new(peer, before, batch)?];
+    Ok(take_group(database, &PartitionShare::Whole, apply, group).await?.remove(0))
 }
 
 /// Recovers documents of tills that this node had applied and sent up before it was restored from an older copy. If
@@ -202,7 +202,7 @@ async fn record_as_received(transaction: &DatabaseTransaction, documents: &[&Inc
         by_till
             .entry(key_of(document))
             .or_default()
-            .push(NumberedDocument { place, document: ReceivedDocument::clone(document) });
+            .push(NumberedDocument::new(place, ReceivedDocument::clone(document)));
     }
 
     let now_ms = Utc::now().timestamp_millis();

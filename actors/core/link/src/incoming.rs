@@ -6,6 +6,7 @@ use std::sync::{Arc, OnceLock};
 use messages::codec::stored;
 use messages::v1::document::{Document, DocumentError};
 
+use crate::chain::BodyHash;
 use crate::document::ReceivedDocument;
 
 /// All features that apply a document share this, so it is decoded once, by the first thread that needs it. It is cheap
@@ -16,11 +17,21 @@ pub struct IncomingDocument(Arc<DocumentForms>);
 #[derive(Debug)]
 struct DocumentForms {
     received: ReceivedDocument,
+    body_hash: Option<BodyHash>,
     decoded: OnceLock<Result<Document, DocumentError>>,
     compressed: OnceLock<Vec<u8>>,
 }
 
 impl IncomingDocument {
+    pub(crate) fn new(received: ReceivedDocument, body_hash: Option<BodyHash>) -> IncomingDocument {
+        let forms = DocumentForms { received, body_hash, decoded: OnceLock::new(), compressed: OnceLock::new() };
+        IncomingDocument(Arc::new(forms))
+    }
+
+    pub(crate) fn body_hash(&self) -> BodyHash {
+        self.0.body_hash.unwrap_or_else(|| BodyHash::of(&self.body))
+    }
+
     /// Fails for a damaged body, and for a type that is not a [`Document`] of this version.
     pub fn decoded(&self) -> Result<&Document, &DocumentError> {
         self.0.decoded.get_or_init(|| Document::from_body(self.type_id, &self.body)).as_ref()
@@ -34,7 +45,7 @@ impl IncomingDocument {
 
 impl From<ReceivedDocument> for IncomingDocument {
     fn from(received: ReceivedDocument) -> IncomingDocument {
-        IncomingDocument(Arc::new(DocumentForms { received, decoded: OnceLock::new(), compressed: OnceLock::new() }))
+        IncomingDocument::new(received, None)
     }
 }
 

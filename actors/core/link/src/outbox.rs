@@ -244,6 +244,7 @@ async fn read_page(
 
 fn numbered_from(row: outbox::Model) -> Result<NumberedDocument, DbErr> {
     Ok(NumberedDocument {
+        body_hash: None,
         place: ChainPosition::from_row(row.seq, &row.chain)?,
         document: ReceivedDocument {
             id: row.id,

@@ -104,8 +104,7 @@ impl DigestBatch {
         runs.push(run);
     }
 
-    /// Call it in the transaction that stores the receipts.
-    pub async fn write(self, writes: &mut Writes<'_>) -> Result<(), DbErr> {
+    pub fn into_rows(self) -> DigestRows {
         let mut rows = Vec::<Value>::new();
         for (day, runs) in self.days {
             for DigestRun { size, plain } in runs {
@@ -114,6 +113,16 @@ impl DigestBatch {
                 rows.push(compress(&plain).into());
             }
         }
-        bulk::add(writes, &RECEIPT_DIGEST, rows).await
+        DigestRows(rows)
+    }
+}
+
+/// These digests are compressed and ready to be stored.
+pub struct DigestRows(Vec<Value>);
+
+impl DigestRows {
+    /// Call it in the transaction that stores the receipts.
+    pub async fn write(self, writes: &mut Writes<'_>) -> Result<(), DbErr> {
+        bulk::add(writes, &RECEIPT_DIGEST, self.0).await
     }
 }

@@ -10,10 +10,12 @@ use std::time::Duration;
 
 use chrono::NaiveDate;
 use db::database::{Database, snapshot};
+use db::partitions::PartitionShare;
 use db::{Executor, QueryExt};
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
 use sea_orm::{DbErr, FromQueryResult};
+use tokio::sync::watch;
 use tokio::time::Instant;
 use trade::sales::{ClosedCount, closed_counts};
 
@@ -27,19 +29,29 @@ const AUDIT_INTERVAL: Duration = Duration::from_secs(3_600);
 /// Digests wait until there are this many receipts or rows. Fewer are quick to read, and would be merged more often.
 const RECEIPTS_ENOUGH: i64 = 4_000;
 const ROWS_ENOUGH: i64 = 500;
+/// A process that stands by lets so many times as much wait.
+const STANDBY_PATIENCE: i64 = 3;
 /// A step reads this many receipts of an unread day.
 const READ_AT_ONCE: u64 = 4_000;
 /// Leaves time to new receipts between steps.
 const PAUSE: Duration = Duration::from_millis(50);
 
-pub fn task(database: Database, interval: Duration) -> ChildSpec<PeriodicTask> {
+/// Of two processes that fold at once, one has worked in vain. So the owner of the first of the `partitions` does it,
+/// and other owners only if digests pile up or a day is unread.
+pub fn task(
+    database: Database,
+    interval: Duration,
+    partitions: watch::Receiver<PartitionShare>,
+) -> ChildSpec<PeriodicTask> {
     let next_audit = Cell::new(Instant::now());
     PeriodicTask::spec("trade/receipt-index", interval, interval, async move || {
         if next_audit.get() <= Instant::now() {
             next_audit.set(Instant::now() + AUDIT_INTERVAL);
             audit(&database).await?;
         }
-        catch_up(&database).await
+        let share = partitions.borrow().clone();
+        let patience = if share.is_empty() || share.has_number(0) { 1 } else { STANDBY_PATIENCE };
+        fold_waiting(&database, patience).await
     })
 }
 
@@ -50,13 +62,13 @@ struct WaitingDigests {
     receipts: i64,
 }
 
-async fn days_to_fold(db: &dyn Executor) -> Result<Vec<NaiveDate>, DbErr> {
+async fn days_to_fold(db: &dyn Executor, patience: i64) -> Result<Vec<NaiveDate>, DbErr> {
     let select = "SELECT business_day, COUNT(*) AS row_count, CAST(SUM(receipts) AS BIGINT) AS receipts \
                   FROM receipt_digest GROUP BY business_day";
     let days: Vec<WaitingDigests> = db::sql(select, []).fetch_rows(db).await?;
     let rows: i64 = days.iter().map(|day| day.row_count).sum();
     let receipts: i64 = days.iter().map(|day| day.receipts).sum();
-    if rows < ROWS_ENOUGH && receipts < RECEIPTS_ENOUGH {
+    if rows < patience * ROWS_ENOUGH && receipts < patience * RECEIPTS_ENOUGH {
         return Ok(Vec::new());
     }
     Ok(days.into_iter().map(|day| day.business_day).collect())
@@ -64,11 +76,15 @@ async fn days_to_fold(db: &dyn Executor) -> Result<Vec<NaiveDate>, DbErr> {
 
 /// Works until few digests wait and no day is unread, or until another process is found to do so.
 pub async fn catch_up(database: &Database) -> Result<(), DbErr> {
+    fold_waiting(database, 1).await
+}
+
+async fn fold_waiting(database: &Database, patience: i64) -> Result<(), DbErr> {
     let newest_unread = "SELECT MAX(business_day) FROM receipt_index_day WHERE unread_before_ms IS NOT NULL";
     loop {
         let unread: Option<NaiveDate> = db::sql(newest_unread, []).fetch_value(&database.reader).await?;
         let mut has_more = unread.is_some();
-        for day in days_to_fold(&database.reader).await?.into_iter().chain(unread) {
+        for day in days_to_fold(&database.reader, patience).await?.into_iter().chain(unread) {
             match fold_day(database, day, READ_AT_ONCE).await? {
                 FoldOutcome::Done => {}
                 FoldOutcome::MoreLeft => has_more = true,

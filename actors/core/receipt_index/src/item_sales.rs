@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::digest::ReceiptDigest;
 use crate::segment::SegmentPart;
-use crate::storage::{CoveredDay, IndexError, unless_damaged};
+use crate::storage::{CoveredDay, IndexError, read_parts, unless_damaged};
 
 /// Amounts are in minor units. The tax of returns is subtracted.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
@@ -82,7 +82,7 @@ async fn tally_day(snapshot: &DatabaseTransaction, day: NaiveDate) -> Result<Opt
     let Some(covered) = CoveredDay::load(snapshot, day).await? else { return Ok(None) };
     let mut tally = ItemTally::default();
     for head in &covered.segments {
-        tally.add_part(&head.read(snapshot, SegmentPart::ItemSales).await?)?;
+        tally.add_part(&read_parts(snapshot, &[head.key_of(SegmentPart::ItemSales)]).await?[0])?;
     }
     for stored in &covered.waiting {
         for digest in stored.unpack()?.digests()? {

@@ -18,7 +18,7 @@ mod segment;
 mod storage;
 mod terms;
 
-pub use digest::DigestBatch;
+pub use digest::{DigestBatch, DigestRows};
 pub use item_sales::{TalliedItem, TalliedSums, item_sales};
 pub use search::{IndexHits, find};
 pub use terms::{IndexField, SearchClause, has_words, special_kinds};

@@ -1,6 +1,7 @@
-//! Finds the newest receipts of a day that may meet all clauses. A segment or a block is opened only when it could
-//! hold the next one.
+//! Finds the newest receipts of a day that may meet all clauses. Segments and blocks are opened only when they
+//! could hold the next one. Most of the time goes into waiting for statements, so each reads from several segments.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use chrono::NaiveDate;
@@ -9,8 +10,12 @@ use sea_orm::{DatabaseConnection, DatabaseTransaction, DbErr};
 use trade::search::ReceiptPointer;
 
 use crate::segment::{BLOCK_ENTRIES, BlockSpan, Postings, SegmentPart};
-use crate::storage::{CoveredDay, IndexError, SegmentHead, unless_damaged};
+use crate::storage::{CoveredDay, IndexError, PartKey, SegmentHead, read_parts, unless_damaged};
 use crate::terms::{IndexField, SearchClause};
+
+const SEGMENTS_AT_ONCE: usize = 5;
+/// Up to this many blocks with hits are read at once, without a look at their spans.
+const BLOCKS_AT_ONCE: usize = 32;
 
 #[derive(Debug, Default)]
 pub struct IndexHits {
@@ -51,14 +56,42 @@ pub async fn find(
 }
 
 enum SearchLead {
-    Segment(SegmentHead),
-    /// `selected` has an entry for each receipt of the block.
-    Block {
-        head: SegmentHead,
-        block: usize,
-        selected: Vec<bool>,
-    },
+    Segments(Vec<SegmentHead>),
+    Block(SelectedBlock),
     Receipt(ReceiptPointer),
+}
+
+struct SelectedSegment {
+    head: SegmentHead,
+    /// It has an entry for each receipt.
+    selected: Vec<bool>,
+}
+
+impl SelectedSegment {
+    fn blocks(&self) -> impl Iterator<Item = SelectedBlock> {
+        blocks_with_any(&self.selected).map(|(block, selected)| SelectedBlock {
+            head: self.head,
+            block,
+            selected: selected.to_vec(),
+        })
+    }
+}
+
+struct SelectedBlock {
+    head: SegmentHead,
+    block: usize,
+    selected: Vec<bool>,
+}
+
+/// A clause accepts some terms of this block of postings.
+struct AcceptedTerms {
+    segment_index: usize,
+    key: PartKey,
+    accepted: Vec<bool>,
+}
+
+fn blocks_with_any(entries: &[bool]) -> impl Iterator<Item = (usize, &[bool])> {
+    entries.chunks(BLOCK_ENTRIES).enumerate().filter(|(_, block)| block.contains(&true))
 }
 
 struct DaySearch<'a> {
@@ -72,9 +105,11 @@ struct DaySearch<'a> {
 
 impl DaySearch<'_> {
     async fn run(mut self, day: NaiveDate, enough: usize) -> Result<Option<IndexHits>, IndexError> {
-        let Some(covered) = CoveredDay::load(self.snapshot, day).await? else { return Ok(None) };
-        for head in covered.segments {
-            self.note(BlockSpan { newest_ms: head.newest_ms, oldest_ms: head.oldest_ms }, SearchLead::Segment(head));
+        let Some(mut covered) = CoveredDay::load(self.snapshot, day).await? else { return Ok(None) };
+        covered.segments.retain(|head| head.oldest_ms < self.before_ms);
+        covered.segments.sort_by_key(|head| Reverse(head.newest_ms));
+        for heads in covered.segments.chunks(SEGMENTS_AT_ONCE) {
+            self.leads.entry(heads[0].newest_ms).or_default().push(SearchLead::Segments(heads.to_vec()));
         }
         for stored in covered.waiting {
             for digest in stored.unpack()?.digests()? {
@@ -92,8 +127,8 @@ impl DaySearch<'_> {
             }
             for lead in leads {
                 match lead {
-                    SearchLead::Segment(head) => self.open_segment(head).await?,
-                    SearchLead::Block { head, block, selected } => self.open_block(head, block, selected).await?,
+                    SearchLead::Segments(heads) => self.open_segments(heads).await?,
+                    SearchLead::Block(block) => self.open_blocks(vec![block]).await?,
                     SearchLead::Receipt(pointer) => self.hits.pointers.push(pointer),
                 }
             }
@@ -111,64 +146,76 @@ impl DaySearch<'_> {
         self.note(BlockSpan { newest_ms: pointer.at_ms, oldest_ms: pointer.at_ms }, SearchLead::Receipt(pointer));
     }
 
-    async fn read(&mut self, head: SegmentHead, part: SegmentPart) -> Result<Vec<u8>, IndexError> {
-        self.hits.parts_read += 1;
-        head.read(self.snapshot, part).await
+    async fn read(&mut self, keys: Vec<PartKey>) -> Result<Vec<Vec<u8>>, IndexError> {
+        self.hits.parts_read += keys.len() as u64;
+        read_parts(self.snapshot, &keys).await
     }
 
-    async fn open_segment(&mut self, head: SegmentHead) -> Result<(), IndexError> {
-        let mut selected = vec![true; head.size.receipts as usize];
+    async fn open_segments(&mut self, heads: Vec<SegmentHead>) -> Result<(), IndexError> {
+        let whole = |head: SegmentHead| SelectedSegment { head, selected: vec![true; head.size.receipts as usize] };
+        let mut segments = Vec::from_iter(heads.into_iter().map(whole));
         for clause in self.clauses {
-            selected = self.narrow(head, clause, selected).await?;
-            if !selected.contains(&true) {
-                return Ok(());
-            }
+            self.narrow(&mut segments, clause).await?;
+            segments.retain(|segment| segment.selected.contains(&true));
         }
-        let spans: Vec<BlockSpan> = decode(&self.read(head, SegmentPart::Spans).await?)?;
-        for (block, (span, selected)) in spans.into_iter().zip(selected.chunks(BLOCK_ENTRIES)).enumerate() {
-            if selected.contains(&true) {
-                self.note(span, SearchLead::Block { head, block, selected: selected.to_vec() });
+
+        let blocks = Vec::from_iter(segments.iter().flat_map(SelectedSegment::blocks).take(BLOCKS_AT_ONCE + 1));
+        if blocks.len() <= BLOCKS_AT_ONCE {
+            return self.open_blocks(blocks).await;
+        }
+        let keys = segments.iter().map(|segment| segment.head.key_of(SegmentPart::Spans)).collect();
+        for (segment, spans) in segments.iter().zip(self.read(keys).await?) {
+            let spans: Vec<BlockSpan> = decode(&spans)?;
+            for block in segment.blocks() {
+                self.note(*spans.get(block.block).ok_or(IndexError::MissingPart)?, SearchLead::Block(block));
             }
         }
         Ok(())
     }
 
-    async fn narrow(
-        &mut self,
-        head: SegmentHead,
-        clause: &SearchClause,
-        selected: Vec<bool>,
-    ) -> Result<Vec<bool>, IndexError> {
+    async fn narrow(&mut self, segments: &mut [SelectedSegment], clause: &SearchClause) -> Result<(), IndexError> {
         let field = clause.field as usize;
-        let dictionary = self.read(head, SegmentPart::Dictionary { field }).await?;
-        let terms: Vec<String> = decode(&dictionary)?;
-        let accepted = Vec::from_iter(terms.iter().map(|term| clause.accepts(term)));
-        let blocks =
-            Vec::from_iter(accepted.chunks(BLOCK_ENTRIES).enumerate().filter(|(_, terms)| terms.contains(&true)));
-        // A word may be in most names. A few receipts are then quicker to read than its postings.
-        if clause.field == IndexField::Item
-            && selected.iter().filter(|is_selected| **is_selected).count() < blocks.len()
-        {
-            return Ok(selected);
+        let keys = segments.iter().map(|segment| segment.head.key_of(SegmentPart::Dictionary { field })).collect();
+        let dictionaries = self.read(keys).await?;
+        let before = Vec::from_iter(segments.iter().map(|segment| segment.selected.clone()));
+
+        let mut wanted = Vec::new();
+        for (segment_index, segment) in segments.iter_mut().enumerate() {
+            let terms: Vec<String> = decode(&dictionaries[segment_index])?;
+            let accepted = Vec::from_iter(terms.iter().map(|term| clause.accepts(term)));
+            let selected_count = segment.selected.iter().filter(|is_selected| **is_selected).count();
+            // A word may be in most names. A few receipts are then quicker to read than its postings.
+            if clause.field == IndexField::Item && selected_count < blocks_with_any(&accepted).count() {
+                continue;
+            }
+            segment.selected.fill(false);
+            for (block, accepted) in blocks_with_any(&accepted) {
+                let key = segment.head.key_of(SegmentPart::Postings { field, block });
+                wanted.push(AcceptedTerms { segment_index, key, accepted: accepted.to_vec() });
+            }
         }
 
-        let mut narrowed = vec![false; selected.len()];
-        for (block, accepted) in blocks {
-            let lists: Vec<Postings> = decode(&self.read(head, SegmentPart::Postings { field, block }).await?)?;
+        let blocks = self.read(wanted.iter().map(|terms| terms.key).collect()).await?;
+        for (AcceptedTerms { segment_index, accepted, .. }, block) in wanted.into_iter().zip(blocks) {
+            let selected = &mut segments[segment_index].selected;
+            let lists: Vec<Postings> = decode(&block)?;
             let lists =
                 lists.into_iter().zip(accepted).filter_map(|(postings, is_accepted)| is_accepted.then_some(postings));
             for position in lists.flatten() {
-                narrowed[position as usize] = selected[position as usize];
+                selected[position as usize] = before[segment_index][position as usize];
             }
         }
-        Ok(narrowed)
+        Ok(())
     }
 
-    async fn open_block(&mut self, head: SegmentHead, block: usize, selected: Vec<bool>) -> Result<(), IndexError> {
-        let pointers: Vec<ReceiptPointer> = decode(&self.read(head, SegmentPart::Pointers { block }).await?)?;
-        for (pointer, is_selected) in pointers.into_iter().zip(selected) {
-            if is_selected {
-                self.note_receipt(pointer);
+    async fn open_blocks(&mut self, blocks: Vec<SelectedBlock>) -> Result<(), IndexError> {
+        let keys = blocks.iter().map(|it| it.head.key_of(SegmentPart::Pointers { block: it.block })).collect();
+        for (block, pointers) in blocks.into_iter().zip(self.read(keys).await?) {
+            let pointers: Vec<ReceiptPointer> = decode(&pointers)?;
+            for (pointer, is_selected) in pointers.into_iter().zip(block.selected) {
+                if is_selected {
+                    self.note_receipt(pointer);
+                }
             }
         }
         Ok(())

@@ -3,6 +3,7 @@
 use std::ops::Add;
 
 use chrono::NaiveDate;
+use db::lookup::KeyedSelect;
 use db::{Executor, QueryExt};
 use messages::codec::stored::decompress;
 use messages::codec::{BodyError, DecodeError};
@@ -103,6 +104,26 @@ pub(crate) struct StoredPart {
     pub(crate) body: Vec<u8>,
 }
 
+#[derive(Clone, Copy)]
+pub(crate) struct PartKey {
+    business_day: NaiveDate,
+    segment: i64,
+    part: SegmentPart,
+}
+
+/// Returns the plain bytes of each part.
+pub(crate) async fn read_parts(db: &dyn Executor, keys: &[PartKey]) -> Result<Vec<Vec<u8>>, IndexError> {
+    let filter = "business_day = $1 AND segment = $2 AND part = $3";
+    let select = KeyedSelect { columns: "part, body", from: "receipt_segment_part", filter };
+    let keys =
+        keys.iter().map(|key| vec![key.business_day.into(), key.segment.into(), key.part.number().into()]).collect();
+    let mut parts = Vec::new();
+    for rows in select.fetch_each::<StoredPart>(db, keys).await? {
+        parts.push(decompress(&rows.first().ok_or(IndexError::MissingPart)?.body)?.into_owned());
+    }
+    Ok(parts)
+}
+
 impl SegmentHead {
     /// The smallest comes first.
     pub(crate) async fn of_day(db: &dyn Executor, day: NaiveDate) -> Result<Vec<SegmentHead>, DbErr> {
@@ -111,12 +132,8 @@ impl SegmentHead {
         db::sql(select, [day.into()]).fetch_rows(db).await
     }
 
-    /// Returns the plain bytes of one part.
-    pub(crate) async fn read(&self, db: &dyn Executor, part: SegmentPart) -> Result<Vec<u8>, IndexError> {
-        let select = "SELECT body FROM receipt_segment_part WHERE business_day = $1 AND segment = $2 AND part = $3";
-        let key = [self.business_day.into(), self.segment.into(), part.number().into()];
-        let body: Vec<u8> = db::sql(select, key).fetch_value(db).await?.ok_or(IndexError::MissingPart)?;
-        Ok(decompress(&body)?.into_owned())
+    pub(crate) fn key_of(&self, part: SegmentPart) -> PartKey {
+        PartKey { business_day: self.business_day, segment: self.segment, part }
     }
 
     /// The parts come in the order of their numbers.
@@ -137,6 +154,9 @@ pub(crate) struct StoredDigests {
 impl StoredDigests {
     /// Reads the first `rows` rows of a day.
     pub(crate) async fn load(db: &dyn Executor, day: NaiveDate, rows: i64) -> Result<Vec<StoredDigests>, DbErr> {
+        if rows == 0 {
+            return Ok(Vec::new());
+        }
         let select =
             "SELECT receipts, closed, bytes, body FROM receipt_digest WHERE business_day = $1 ORDER BY id LIMIT $2";
         db::sql(select, [day.into(), rows.into()]).fetch_rows(db).await

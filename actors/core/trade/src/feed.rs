@@ -41,16 +41,17 @@ pub struct TillHead {
     pub is_linked: bool,
 }
 
-#[derive(FromQueryResult)]
-struct HeadRow {
-    store: String,
-    till: i64,
-    received: i64,
-    last_sequence: i64,
-    shift: i64,
-    shift_open: bool,
-    parked: i64,
-    is_linked: bool,
+db::positional_row! {
+    struct HeadRow {
+        store: String,
+        till: i64,
+        last_sequence: i64,
+        shift: i64,
+        shift_open: bool,
+        is_linked: bool,
+        parked: i64,
+        received: i64,
+    }
 }
 
 /// The version at which a consumer had everything of a till. A negative one says that it has more to take.
@@ -77,13 +78,18 @@ pub async fn totals(db: &dyn Executor) -> Result<FeedTotals, DbErr> {
 pub async fn heads(db: &dyn Executor, store: Option<&str>) -> Result<Vec<TillHead>, DbErr> {
     match store {
         Some(store) => heads_of(db, &[store]).await,
-        None => sorted_heads(db::sql(HEADS, []).fetch_rows(db).await?),
+        None => {
+            let select = format!("SELECT {} FROM ({HEADS}) heads", HeadRow::COLUMNS);
+            sorted_heads(db::sql(select, []).fetch_rows(db).await?)
+        }
     }
 }
 
 /// Returns the tills of any number of different stores in the order of their addresses, and reads no others.
 pub async fn heads_of(db: &dyn Executor, stores: &[&str]) -> Result<Vec<TillHead>, DbErr> {
-    let parked = "(SELECT COUNT(*) FROM parked p WHERE p.store = s.store AND p.till = s.till)";
+    // Nearly always nothing is parked, which is found out once for all tills.
+    let parked = "CASE WHEN EXISTS (SELECT 1 FROM parked) \
+                  THEN (SELECT COUNT(*) FROM parked p WHERE p.store = s.store AND p.till = s.till) ELSE 0 END";
     let columns = format!(
         "s.store, s.till, s.last_sequence, s.shift, s.shift_open, h.sequence IS NOT NULL AS is_linked, \
          {parked} AS parked, COALESCE(h.sequence, s.last_sequence) AS received"

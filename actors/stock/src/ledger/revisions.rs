@@ -30,17 +30,20 @@ pub(crate) async fn last(db: &dyn Executor, store: &str) -> Result<i64, DbErr> {
     Ok(select.fetch_value(db).await?.unwrap_or(0))
 }
 
-#[derive(FromQueryResult)]
-struct LastRevision {
-    revision: i64,
+/// Two states of a store's balances are the same if they have the same version.
+#[derive(Clone, Copy, Default, PartialEq, Eq, FromQueryResult)]
+pub(super) struct StoreVersion {
+    pub(super) revision: i64,
+    rebuilds: i64,
+    /// It is random, because after a rollback or a restore another change gets the same revision.
+    pub(super) change_id: i64,
 }
 
-/// Returns the [`last`] revision of each store.
-pub(super) async fn last_of_each(db: &dyn Executor, stores: Vec<&String>) -> Result<Vec<i64>, DbErr> {
-    let select = KeyedSelect { columns: "revision", from: "stock_store", filter: "store = $1" };
-    let keys = stores.into_iter().map(|store| values![store]).collect();
-    let found = select.fetch_each::<LastRevision>(db, keys).await?;
-    Ok(found.iter().map(|rows| rows.first().map_or(0, |row| row.revision)).collect())
+pub(super) async fn versions_of(db: &dyn Executor, stores: &BTreeSet<&str>) -> Result<Vec<StoreVersion>, DbErr> {
+    let select = KeyedSelect { columns: "revision, rebuilds, change_id", from: "stock_store", filter: "store = $1" };
+    let keys = stores.iter().map(|store| values![*store]).collect();
+    let found = select.fetch_each::<StoreVersion>(db, keys).await?;
+    Ok(found.iter().map(|rows| rows.first().copied().unwrap_or_default()).collect())
 }
 
 #[derive(FromQueryResult)]

@@ -3,47 +3,29 @@
 use std::collections::BTreeSet;
 
 use chrono::NaiveDate;
-use db::bulk::{self, UpsertSpec};
+use db::bulk::{BulkStatement, UpsertSpec};
 use db::lookup::KeyedSelect;
 use db::{Executor, QueryExt};
 use domain::money::Money;
 use domain::quantity::Quantity;
 use messages::codec::from_body;
-use sea_orm::{DatabaseTransaction, DbErr, FromQueryResult, Value};
+use sea_orm::{DbErr, FromQueryResult, Value};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use crate::rows::{from_json, to_json, unreadable, values};
+use super::row_buffer::RowBuffer;
+use crate::rows::{from_json, row, to_json, unreadable, values};
 use crate::rules::{
     ExpiryLots, MovementEffect, MovementKey, MovementLink, MovementType, StockBalance, StockMovement, StockValue,
 };
 
-const WAITING_VALUES_MAX: usize = 50_000;
-/// Fewer values of other movements wait, because a long document already holds all its lines in memory.
-const WAITING_OTHERS_MAX: usize = 8_000;
-
-/// Nearly all movements are such. They need no check for a conflict, and no values for the columns that stay NULL.
-const PLAIN_SALE: UpsertSpec = UpsertSpec::new(
-    "stock_movement",
-    &[
-        "store",
-        "item",
-        "at_ms",
-        "till",
-        "number",
-        "line",
-        "kind",
-        "day",
-        "place",
-        "given",
-        "about",
-        "quantity",
-        "average",
-        "fifo",
-        "shortfall_average",
-        "shortfall_fifo",
-    ],
-);
+/// Nearly all movements are such. They need no check for a conflict, and few values.
+const PLAIN_SALE: BulkStatement = BulkStatement::Custom {
+    text: "INSERT INTO stock_movement (store, item, at_ms, till, number, line, day, about, quantity, average, fifo, \
+           given, kind, place, shortfall_average, shortfall_fifo) \
+           SELECT sale.*, column9, 'sale', '', 0, 0 FROM ({rows}) AS sale",
+    width: 11,
+};
 const MOVEMENT: UpsertSpec = UpsertSpec {
     key: &["store", "item", "at_ms", "till", "number", "line"],
     replace: &[
@@ -119,56 +101,56 @@ struct DocumentMovementRow {
 }
 
 /// These rows wait to be written.
-#[derive(Default)]
 pub(super) struct MovementWrites {
-    plain_sales: Vec<Value>,
-    others: Vec<Value>,
+    pub(super) plain_sales: RowBuffer,
+    pub(super) others: RowBuffer,
+}
+
+impl Default for MovementWrites {
+    fn default() -> MovementWrites {
+        MovementWrites {
+            plain_sales: RowBuffer::new(PLAIN_SALE),
+            others: RowBuffer::new(BulkStatement::Upsert(&MOVEMENT)),
+        }
+    }
 }
 
 impl MovementWrites {
     /// Adds a movement that the ledger does not have yet.
     pub(super) fn add(&mut self, movement: &StockMovement, effect: MovementEffect, checkpoint: Option<Vec<u8>>) {
-        let has_extras = movement.cost.is_some() || movement.expires.is_some() || checkpoint.is_some();
-        if movement.kind == MovementType::Sale && !has_extras && details_of(movement, effect).is_none() {
-            add_facts(&mut self.plain_sales, movement);
-            add_effect(&mut self.plain_sales, effect);
-        } else {
-            self.replace(movement, effect, checkpoint);
+        if checkpoint.is_some() || !is_plain_sale(movement, effect) {
+            return self.replace(movement, effect, checkpoint);
         }
+        let StockMovement { store, item, key, day, quantity, about, .. } = movement;
+        self.plain_sales.extend(row![store, item, key.at_ms, key.till, key.number, key.line, *day, about]);
+        self.plain_sales.extend(row![quantity.thousandths(), effect.value.average.minor(), effect.value.fifo.minor()]);
     }
 
     pub(super) fn replace(&mut self, movement: &StockMovement, effect: MovementEffect, checkpoint: Option<Vec<u8>>) {
-        let row = &mut self.others;
-        let cost = movement.cost;
-        add_facts(row, movement);
-        row.extend(values![
-            movement.expires,
-            cost.map(|cost| cost.average.minor()),
-            cost.map(|cost| cost.fifo.minor())
+        let StockMovement { store, item, key, kind, day, place, quantity, about, expires, cost, .. } = movement;
+        let MovementEffect { value, adjustment, .. } = effect;
+        let rows = &mut self.others;
+        rows.extend(row![store, item, key.at_ms, key.till, key.number, key.line]);
+        rows.extend(row![<&str>::from(kind), *day, place, quantity.thousandths(), about, *expires]);
+        rows.extend(row![cost.map(|cost| cost.average.minor()), cost.map(|cost| cost.fifo.minor())]);
+        rows.extend(row![effect.quantity.thousandths(), value.average.minor(), value.fifo.minor()]);
+        rows.extend(row![
+            adjustment.average.minor(),
+            adjustment.fifo.minor(),
+            checkpoint,
+            details_of(movement, effect)
         ]);
-        add_effect(row, effect);
-        row.extend(values![checkpoint, details_of(movement, effect)]);
-    }
-
-    pub(super) fn is_full(&self) -> bool {
-        self.plain_sales.len() > WAITING_VALUES_MAX || self.others.len() > WAITING_OTHERS_MAX
-    }
-
-    pub(super) async fn write(self, transaction: &DatabaseTransaction) -> Result<(), DbErr> {
-        bulk::write(transaction, &PLAIN_SALE, self.plain_sales).await?;
-        bulk::write(transaction, &MOVEMENT, self.others).await
     }
 }
 
-fn add_facts(row: &mut Vec<Value>, movement: &StockMovement) {
-    let StockMovement { store, item, key, kind, day, place, quantity, about, .. } = movement;
-    row.extend(values![store, item, key.at_ms, key.till, key.number, key.line]);
-    row.extend(values![<&str>::from(kind), *day, place, quantity.thousandths(), about]);
-}
-
-fn add_effect(row: &mut Vec<Value>, MovementEffect { quantity, value, adjustment, .. }: MovementEffect) {
-    row.push(quantity.thousandths().into());
-    row.extend([value.average, value.fifo, adjustment.average, adjustment.fifo].map(|amount| amount.minor().into()));
+fn is_plain_sale(movement: &StockMovement, effect: MovementEffect) -> bool {
+    movement.kind == MovementType::Sale
+        && movement.place.is_empty()
+        && movement.cost.is_none()
+        && movement.expires.is_none()
+        && effect.quantity == movement.quantity
+        && effect.adjustment == StockValue::default()
+        && details_of(movement, effect).is_none()
 }
 
 fn details_of(movement: &StockMovement, effect: MovementEffect) -> Option<String> {

@@ -6,16 +6,20 @@ use chrono::NaiveDate;
 use db::bulk::{self, UpsertSpec};
 use domain::money::Money;
 use domain::quantity::Quantity;
-use messages::codec::to_body;
+use hashbrown::HashMap;
 use sea_orm::{DatabaseTransaction, DbErr, Value};
 
+use super::balance_cache::CachedBalances;
+use super::balance_rows::{BalanceChange, BalanceWrites};
+use super::days::{DAY, DayChanges, DaySums, LastSales, StockDayKey};
 use super::revisions::{self, REVISION, REVISION_ITEMS_MAX};
+use super::row_buffer::RowBuffer;
 use super::stored::MovementWrites;
 use super::transit::TransitChanges;
 use crate::StockTransaction;
 use crate::ports::{LEVELS_MAX, StockLevel, StoreLevels};
-use crate::rows::values;
-use crate::rules::{MovementEffect, MovementType, PositionalBalance, StockBalance, StockMovement, StockValue};
+use crate::rows::{row, values};
+use crate::rules::{MovementEffect, MovementType, StockMovement, StockValue};
 
 /// The sums of days list corrections to the cost of goods that left a negative stock under this kind.
 const SHORTFALL: &str = "shortfall";
@@ -26,33 +30,16 @@ const RETURN_DIFFERENCE: &str = "return_difference";
 /// Under this kind they list the opposite of those purchases that do not change the stock on their own day.
 const OUTSIDE_STOCK: &str = "outside_stock";
 
-const BALANCE: UpsertSpec = UpsertSpec {
-    key: &["store", "item"],
-    replace: &["quantity", "average", "fifo", "idle_since_ms", "expires", "balance"],
-    ..UpsertSpec::new("stock_balance", &[])
-};
-const DAY: UpsertSpec = UpsertSpec::sums(
-    "stock_day",
-    &["store", "day", "kind", "item", "about"],
-    &["quantity", "average", "fifo", "sold", "revenue"],
-);
 const REVALUATION: UpsertSpec =
     UpsertSpec::sums("stock_revaluation", &["store", "day", "item", "document"], &["movements", "average", "fifo"]);
-const STORE: UpsertSpec =
-    UpsertSpec::sums("stock_store", &["store"], &["average", "fifo", "in_stock", "negative", "revision"]);
+const STORE: UpsertSpec = UpsertSpec {
+    replace: &["change_id"],
+    ..UpsertSpec::sums("stock_store", &["store"], &["average", "fifo", "in_stock", "negative", "revision"])
+};
 
 /// Makes the row of a store, unless it has one.
 pub(crate) async fn add_store(transaction: &DatabaseTransaction, store: &str) -> Result<(), DbErr> {
-    bulk::write(transaction, &STORE, values![store, 0_i64, 0_i64, 0_i64, 0_i64, 0_i64]).await
-}
-
-/// Names one row of the sums of days.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct DayKey {
-    day: NaiveDate,
-    kind: &'static str,
-    item: String,
-    about: String,
+    bulk::write(transaction, &STORE, values![store, 0_i64, 0_i64, 0_i64, 0_i64, 0_i64, rand::random::<i64>()]).await
 }
 
 /// These changes are added to the store's value, and to its counts of items above and below zero.
@@ -63,21 +50,12 @@ struct StoreTotals {
     negative: i64,
 }
 
-/// These changes are added to the sums of a day.
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
-struct DaySums {
-    quantity: Quantity,
-    value: StockValue,
-    sold: Quantity,
-    revenue: Money,
-}
-
 /// A posting adds these to the stored sums of one store.
 #[derive(Default)]
 pub(crate) struct StoreSumChanges {
     /// The last day of the closed periods.
     closed: Option<NaiveDate>,
-    days: BTreeMap<DayKey, DaySums>,
+    days: DayChanges,
     totals: StoreTotals,
     transit: TransitChanges,
     /// The balances of these items are written.
@@ -93,8 +71,15 @@ impl StoreSumChanges {
     }
 
     fn day(&mut self, day: NaiveDate, kind: &'static str, item: &str, about: &str) -> &mut DaySums {
-        let key = DayKey { day: self.open_day(day), kind, item: item.to_owned(), about: about.to_owned() };
-        self.days.entry(key).or_default()
+        let key = StockDayKey { day: self.open_day(day), kind, item: item.to_owned(), about: about.to_owned() };
+        self.days.sums_mut(key)
+    }
+
+    /// Returns what a balance holds after its item's `new` movements, whose effects must have been added.
+    pub(super) fn hold_last_sales(&mut self, held: LastSales, new: &[&StockMovement]) -> LastSales {
+        let sales = new.iter().filter(|movement| movement.kind == MovementType::Sale && movement.about.is_empty());
+        let sold_on = sales.map(|movement| self.open_day(movement.day)).max();
+        self.days.hold_last_sales(&new[0].item, held, sold_on)
     }
 
     /// Adds the revenue of a receipt's line, without VAT. It is negative for a return.
@@ -130,10 +115,10 @@ impl StoreSumChanges {
         }
     }
 
-    pub(super) fn replace_balance(&mut self, item: &str, before: &StockBalance, balance: &StockBalance) {
-        let quantity = balance.quantity();
-        let had = before.quantity();
-        self.totals.value = self.totals.value + balance.value() - before.value();
+    pub(super) fn replace_balance(&mut self, item: &str, change: &BalanceChange) {
+        let quantity = change.after.quantity;
+        let had = change.before.quantity;
+        self.totals.value = self.totals.value + change.value();
         self.totals.in_stock += i64::from(quantity.is_positive()) - i64::from(had.is_positive());
         self.totals.negative += i64::from(quantity < Quantity::ZERO) - i64::from(had < Quantity::ZERO);
         self.items.push(item.to_owned());
@@ -144,53 +129,59 @@ impl StoreSumChanges {
 pub(super) struct LedgerWrites {
     pub(super) movements: MovementWrites,
     pub(super) revaluations: Vec<Value>,
-    balances: Vec<Value>,
-    stores: BTreeMap<String, StoreSumChanges>,
+    pub(super) balances: BalanceWrites,
+    stores: HashMap<String, StoreSumChanges>,
 }
 
 impl LedgerWrites {
     pub(super) fn sums_of(&mut self, store: &str, closed: Option<NaiveDate>) -> &mut StoreSumChanges {
-        self.stores.entry(store.to_owned()).or_insert_with(|| StoreSumChanges { closed, ..StoreSumChanges::default() })
+        self.stores.entry_ref(store).or_insert_with(|| StoreSumChanges { closed, ..StoreSumChanges::default() })
     }
 
-    pub(super) fn add_balance(&mut self, store: &str, item: &str, balance: &StockBalance) {
-        let StockValue { average, fifo } = balance.value();
-        let expires = balance.lots.keys().next().copied();
-        self.balances.extend(values![store, item, balance.quantity().thousandths(), average.minor(), fifo.minor()]);
-        self.balances.extend(values![balance.idle_since_ms, expires, to_body(&PositionalBalance(balance))]);
+    pub(super) fn stores(&self) -> impl Iterator<Item = &str> {
+        self.stores.keys().map(String::as_str)
     }
 
-    pub(super) async fn write(self, change: &StockTransaction) -> Result<(), DbErr> {
+    pub(super) fn buffers(&mut self) -> [&mut RowBuffer; 4] {
+        let LedgerWrites { movements, balances, .. } = self;
+        [&mut movements.plain_sales, &mut movements.others, &mut balances.further_sales, &mut balances.others]
+    }
+
+    /// Moves on the versions in `known`, which must have all the stores.
+    pub(super) async fn write(
+        mut self,
+        change: &StockTransaction,
+        known: &mut HashMap<String, CachedBalances>,
+    ) -> Result<(), DbErr> {
         let transaction = &change.transaction;
-        let last_revisions = revisions::last_of_each(transaction, self.stores.keys().collect()).await?;
+        for buffer in self.buffers() {
+            buffer.flush(transaction).await?;
+        }
+
+        let change_id = rand::random();
         let mut days = Vec::new();
         let mut revisions = Vec::new();
         let mut totals = Vec::new();
         let mut changed_levels = Vec::new();
-        for ((store, sums), last_revision) in self.stores.into_iter().zip(last_revisions) {
-            add_days(&mut days, &store, sums.days);
-            let mut new_revisions = 0_i64;
+        for (store, mut sums) in BTreeMap::from_iter(self.stores) {
+            sums.days.add_rows(&mut days, &store);
+            let version = &mut known.get_mut(&store).expect("the posting has read each store's version").version;
+            let last_revision = version.revision;
+            version.change_id = change_id;
             for items in sums.items.chunks(REVISION_ITEMS_MAX) {
-                new_revisions += 1;
-                revisions.extend(revisions::row(&store, last_revision + new_revisions, items));
+                version.revision += 1;
+                revisions.extend(revisions::row(&store, version.revision, items));
             }
             let StoreTotals { value, in_stock, negative } = sums.totals;
-            totals.extend(values![
-                &store,
-                value.average.minor(),
-                value.fifo.minor(),
-                in_stock,
-                negative,
-                new_revisions
-            ]);
-            for levels in sums.levels.chunks(LEVELS_MAX) {
-                changed_levels.push(StoreLevels { store: store.clone(), levels: levels.to_vec() });
+            totals.extend(row![&store, value.average.minor(), value.fifo.minor(), in_stock, negative]);
+            totals.extend(row![version.revision - last_revision, change_id]);
+            while !sums.levels.is_empty() {
+                let levels = sums.levels.drain(..sums.levels.len().min(LEVELS_MAX)).collect();
+                changed_levels.push(StoreLevels { store: store.clone(), levels });
             }
             sums.transit.write(transaction, &store).await?;
         }
 
-        self.movements.write(transaction).await?;
-        bulk::write(transaction, &BALANCE, self.balances).await?;
         bulk::write(transaction, &DAY, days).await?;
         bulk::write(transaction, &REVALUATION, self.revaluations).await?;
         bulk::write(transaction, &REVISION, revisions).await?;
@@ -198,16 +189,6 @@ impl LedgerWrites {
         match &change.watcher {
             Some(watcher) if !changed_levels.is_empty() => watcher.levels_changed(transaction, &changed_levels).await,
             _ => Ok(()),
-        }
-    }
-}
-
-fn add_days(rows: &mut Vec<Value>, store: &str, days: BTreeMap<DayKey, DaySums>) {
-    for (DayKey { day, kind, item, about }, sums) in days {
-        if sums != DaySums::default() {
-            rows.extend(values![store, day, kind, item, about, sums.quantity.thousandths()]);
-            rows.extend(values![sums.value.average.minor(), sums.value.fifo.minor()]);
-            rows.extend(values![sums.sold.thousandths(), sums.revenue.minor()]);
         }
     }
 }

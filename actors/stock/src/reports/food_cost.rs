@@ -13,10 +13,11 @@ use web::report::{
 
 use super::{METHOD, ROWS_MAX, StockPeriod, stock_spec};
 use crate::catalogue::NamesByCode;
+use crate::day_sums_sql;
 use crate::rows::sum;
 
 /// The ingredients of a sold dish count under the dish, and wasted ones under themselves.
-const ITEM: &str = "CASE WHEN about = '' OR kind = 'write_off' THEN stock_day.item ELSE about END";
+const ITEM: &str = "CASE WHEN about = '' OR kind = 'write_off' THEN days.item ELSE about END";
 
 pub(super) struct StockFoodCostReport;
 
@@ -54,14 +55,15 @@ async fn read_table(period: StockPeriod<'_>, by: &'static str) -> ReportResult {
         _ => ITEM.to_owned(),
     };
     let SqlFilter { sql: filter, values } = period.filter();
+    let days = day_sums_sql(&filter);
     let method = period.method;
     let sold = sum("sold");
     let revenue = sum("revenue");
     let cost = sum(&format!("CASE WHEN kind = 'write_off' THEN 0 ELSE -{method} END"));
     let waste = sum(&format!("CASE WHEN kind = 'write_off' THEN -{method} ELSE 0 END"));
     let select = format!(
-        "SELECT {key} AS label, {sold} AS sold, {revenue} AS revenue, {cost} AS cost, {waste} AS waste FROM stock_day \
-         WHERE {filter} AND item <> '{SERVICE_CODE}' \
+        "SELECT {key} AS label, {sold} AS sold, {revenue} AS revenue, {cost} AS cost, {waste} AS waste \
+         FROM {days} AS days WHERE item <> '{SERVICE_CODE}' \
          AND (kind IN ('sale', 'return', 'shortfall') OR (kind = 'write_off' AND about IN ('waste', 'walk_out'))) \
          GROUP BY 1 HAVING {revenue} <> 0 OR {cost} <> 0 OR {waste} <> 0 LIMIT {}",
         ROWS_MAX + 1

@@ -8,6 +8,7 @@ use web::report::{Report, ReportArguments, ReportBuilder, ReportFuture, ReportRe
 
 use super::{METHOD, StockPeriod, stock_spec};
 use crate::catalogue::NamesByCode;
+use crate::day_sums_sql;
 use crate::rows::sum;
 
 pub(super) struct StockLossesReport;
@@ -32,12 +33,13 @@ struct LossRow {
 
 async fn read_table(period: StockPeriod<'_>) -> ReportResult {
     let SqlFilter { sql: filter, values } = period.filter();
+    let days = day_sums_sql(&filter);
     let quantity = sum("quantity");
     let value = sum(&period.method.to_string());
     let text = format!(
         "SELECT item, CASE WHEN kind = 'write_off' THEN about ELSE kind END AS reason, {quantity} AS quantity, \
-         {value} AS value FROM stock_day WHERE {filter} \
-         AND kind IN ('write_off', 'count', 'cost_change', 'return_difference') \
+         {value} AS value FROM {days} AS days \
+         WHERE kind IN ('write_off', 'count', 'cost_change', 'return_difference') \
          GROUP BY 1, 2 HAVING {quantity} <> 0 OR {value} <> 0 ORDER BY 4, 1, 2"
     );
     let found: Vec<LossRow> = db::sql(text, values).fetch_rows(period.db).await?;

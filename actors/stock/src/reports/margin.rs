@@ -14,6 +14,7 @@ use web::report::{
 
 use super::{METHOD, StockPeriod, stock_spec};
 use crate::catalogue::NamesByCode;
+use crate::day_sums_sql;
 use crate::rows::sum;
 use crate::setup;
 
@@ -30,7 +31,7 @@ impl Report<DatabaseConnection> for StockMarginReport {
 }
 
 /// This is the code of what was sold, also in the rows of a dish's ingredients.
-const SOLD: &str = "CASE WHEN about = '' THEN stock_day.item ELSE about END";
+const SOLD: &str = "CASE WHEN about = '' THEN days.item ELSE about END";
 /// Only a report with such revenue has this column.
 pub(crate) const UNCOSTED_COLUMN: &str = "revenue_without_cost";
 
@@ -69,14 +70,15 @@ pub(crate) async fn of_period(period: &StockPeriod<'_>) -> Result<Option<PeriodM
 
 async fn read_rows(period: &StockPeriod<'_>, key: &str) -> Result<Vec<MarginRow>, DbErr> {
     let SqlFilter { sql: filter, values } = period.filter();
+    let days = day_sums_sql(&filter);
     let method = period.method;
     let cost = sum(&format!("-{method}"));
     let sold = sum("sold");
     let revenue = sum("revenue");
     let text = format!(
         "SELECT {key} AS label, {sold} AS sold, {revenue} AS revenue, {cost} AS cost, \
-         COUNT(CASE WHEN {method} = 0 AND quantity < 0 THEN 1 END) AS free_days FROM stock_day \
-         WHERE {filter} AND kind IN ('sale', 'return', 'shortfall') \
+         COUNT(CASE WHEN {method} = 0 AND quantity < 0 THEN 1 END) AS free_days \
+         FROM {days} AS days WHERE kind IN ('sale', 'return', 'shortfall') \
          GROUP BY 1 HAVING {sold} <> 0 OR {revenue} <> 0 OR {cost} <> 0"
     );
     db::sql(text, values).fetch_rows(period.db).await
@@ -93,11 +95,12 @@ async fn uncosted_revenue(
         return Ok(BTreeMap::new());
     }
     let SqlFilter { sql: filter, values } = period.filter();
+    let days = day_sums_sql(&filter);
     let revenue = sum("revenue");
     let text = format!(
         "SELECT label, {revenue} AS revenue FROM ( \
-            SELECT {key} AS label, store, {SOLD} AS sold_item, {revenue} AS revenue FROM stock_day \
-            WHERE {filter} AND kind IN ('sale', 'return', 'shortfall') \
+            SELECT {key} AS label, store, {SOLD} AS sold_item, {revenue} AS revenue \
+            FROM {days} AS days WHERE kind IN ('sale', 'return', 'shortfall') \
             GROUP BY 1, 2, 3 HAVING SUM({}) = 0 AND SUM(quantity) < 0 AND SUM(revenue) > 0 \
          ) uncosted GROUP BY label",
         period.method
@@ -111,7 +114,7 @@ async fn read_table(period: StockPeriod<'_>, by: &str) -> ReportResult {
         "store" => ("store", "store".to_owned()),
         "day" => ("day", "CAST(day AS TEXT)".to_owned()),
         "group" => ("group", format!("COALESCE((SELECT item_group FROM stock_item WHERE code = {SOLD}), '')")),
-        "supplier" => ("supplier", setup::supplier_sql("stock_day.store", SOLD)),
+        "supplier" => ("supplier", setup::supplier_sql("days.store", SOLD)),
         "style" => ("style", format!("COALESCE((SELECT product FROM stock_item WHERE code = {SOLD}), {SOLD})")),
         _ => ("item", SOLD.to_owned()),
     };

@@ -7,6 +7,7 @@ use sea_orm::{DatabaseConnection, FromQueryResult};
 use web::report::{Report, ReportArguments, ReportBuilder, ReportFuture, ReportResult, ReportSpec, ReportTable};
 
 use super::{METHOD, StockPeriod, stock_spec};
+use crate::day_sums_sql;
 use crate::rows::{in_stores, sum};
 
 /// Programs may read the file by position, so the column `closing` stays behind this many changes.
@@ -80,13 +81,16 @@ async fn read_table(period: StockPeriod<'_>) -> ReportResult {
         let total = sum(&format!("CASE WHEN day <= {to} AND kind IN ({kinds}) THEN d.{method} END"));
         format!("{total} AS {name}")
     });
+    // The stock at the start is that of now, less all changes since.
+    let stores = &filter.sql;
+    let days = day_sums_sql(&format!("{stores} AND day >= {from}"));
     let text = format!(
-        "SELECT s.store AS store, MAX(s.{method}) - {} AS opening, {} \
-         FROM (SELECT store, {method} FROM stock_store WHERE {}) s \
-         LEFT JOIN stock_day d ON d.store = s.store AND day >= {from} GROUP BY s.store ORDER BY s.store",
-        sum(&format!("d.{method}")),
+        "SELECT store, {} AS opening, {} FROM ( \
+            SELECT store, day, kind, {method}, 0 AS stock_now FROM {days} AS days \
+            UNION ALL SELECT store, NULL, NULL, 0, {method} FROM stock_store WHERE {stores} \
+         ) d GROUP BY store ORDER BY store",
+        sum(&format!("stock_now - {method}")),
         sums.join(", "),
-        filter.sql,
     );
     let found: Vec<TurnoverRow> = db::sql(text, filter.values).fetch_rows(period.db).await?;
 

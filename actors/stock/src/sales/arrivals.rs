@@ -11,11 +11,11 @@ use sea_orm::{DatabaseTransaction, DbErr};
 use tokio::sync::Notify;
 use tokio::time::{Duration, Instant, timeout_at};
 
-use super::STEP_RECEIPTS;
+use super::ROUND_RECEIPTS;
 use super::backlog::{ArrivedReceipt, PostingBacklog, PostingStatus};
 
 /// The intake waits while this many receipts do. They are about a second of posting.
-const HOLD_RECEIPTS: usize = 2_000;
+const HOLD_RECEIPTS: usize = 3_500;
 /// No batch waits longer, and none waits at all once posting has stood still for this long.
 const HOLD_MAX: Duration = Duration::from_secs(3);
 
@@ -25,7 +25,7 @@ pub(crate) struct SharedBacklog {
     state: Mutex<PostingBacklog>,
     /// No store keeps stock, so arrivals are not noted.
     pub(super) is_unused: AtomicBool,
-    /// It is notified when enough has arrived for a step.
+    /// It is notified when enough has arrived for a round.
     pub(super) filled: Notify,
     /// It is notified after each step.
     pub(super) drained: Notify,
@@ -54,7 +54,7 @@ impl SharedBacklog {
                 backlog.add_arrival(receipt.store.as_str(), arrival);
             }
         }
-        if backlog.arrivals() >= STEP_RECEIPTS {
+        if backlog.arrivals() >= ROUND_RECEIPTS {
             self.filled.notify_waiters();
         }
     }

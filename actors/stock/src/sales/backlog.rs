@@ -8,12 +8,12 @@ use db::partitions::PartitionShare;
 use link::incoming::IncomingDocument;
 use tokio::time::{Duration, Instant};
 
-use super::{PostingProgress, RememberedReceipts, STEP_RECEIPTS, WaitingStore, cursors, into_steps};
+use super::{PostingProgress, ROUND_RECEIPTS, RememberedReceipts, STEP_RECEIPTS, WaitingStore, cursors, into_steps};
 
 /// Beyond this many arrivals only their stores are remembered.
 const ARRIVALS_MAX: usize = 100_000;
 /// Only so many arrivals keep their documents, and only documents of up to this size.
-const REMEMBERED_MAX: usize = 4_000;
+const REMEMBERED_MAX: usize = 5_000;
 const REMEMBERED_BODY_BYTES_MAX: usize = 16 << 10;
 /// An arrival that cannot be found after this long was rolled back.
 const COMMIT_TIMEOUT: Duration = Duration::from_secs(10);
@@ -46,6 +46,10 @@ struct StoreBacklog {
 }
 
 impl StoreBacklog {
+    fn is_due(&self, now: Instant, round_start: Instant) -> bool {
+        self.since <= round_start && self.due <= now
+    }
+
     fn waiting(&self) -> usize {
         self.found.max(self.arrivals.len())
     }
@@ -113,19 +117,28 @@ impl PostingBacklog {
         }
     }
 
-    /// Tells whether a round should begin before its time, because it has a full step or left something over.
-    pub(super) fn is_urgent(&self, now: Instant, last_round: Instant) -> bool {
-        let is_left_over = |backlog: &StoreBacklog| backlog.since <= last_round && backlog.due <= now;
-        self.arrivals >= STEP_RECEIPTS || self.stores.values().any(is_left_over)
+    pub(super) fn fills_round(&self) -> bool {
+        self.arrivals >= ROUND_RECEIPTS
     }
 
-    /// Forgets the stores of other processes, and divides the next of its own into steps.
-    pub(super) fn plan_round(&mut self, share: &PartitionShare, now: Instant) -> Vec<Vec<String>> {
+    /// Tells whether the last round has left something over that can be tried now.
+    pub(super) fn has_left_over(&self, now: Instant, last_round: Instant) -> bool {
+        self.stores.values().any(|backlog| backlog.is_due(now, last_round))
+    }
+
+    /// Forgets the stores of other processes, and divides the next of its own into steps. It leaves out those that
+    /// have waited only since after `round_start`.
+    pub(super) fn plan_round(
+        &mut self,
+        share: &PartitionShare,
+        now: Instant,
+        round_start: Instant,
+    ) -> Vec<Vec<String>> {
         self.stores.retain(|store, _| share.has(store));
         self.arrivals = self.stores.values().map(|backlog| backlog.arrivals.len()).sum();
         self.advanced_at = Some(now);
 
-        let mut due = Vec::from_iter(self.stores.iter().filter(|(_, backlog)| backlog.due <= now));
+        let mut due = Vec::from_iter(self.stores.iter().filter(|(_, backlog)| backlog.is_due(now, round_start)));
         due.sort_by_key(|(_, backlog)| backlog.due);
         let mut old_receipts = 0;
         let mut chosen = Vec::new();

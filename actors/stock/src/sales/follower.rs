@@ -21,8 +21,8 @@ use crate::Stock;
 
 /// Callers of [`SalesFollower::follow`] pause this long, so that it does not spin on a receipt that is not committed.
 pub const ROUND_PAUSE: Duration = Duration::from_millis(20);
-/// Receipts that do not fill a step, and costs that cross stores, also wait this long at most.
-const SWEEP_INTERVAL: Duration = Duration::from_secs(2);
+/// Receipts that do not fill a round, and costs that cross stores, also wait this long at most.
+const ROUND_INTERVAL: Duration = Duration::from_secs(2);
 /// This many steps of a process run at once on PostgreSQL, each on its own connection.
 const CONCURRENT_STEPS: usize = 3;
 
@@ -34,7 +34,7 @@ pub struct SalesFollower {
 
 struct RoundSchedule {
     last_round: Instant,
-    next_sweep: Instant,
+    next_round: Instant,
     /// All stores of these partitions were swept once.
     swept_share: PartitionShare,
     last_swept_store: String,
@@ -46,7 +46,7 @@ impl SalesFollower {
         let now = Instant::now();
         let schedule = RoundSchedule {
             last_round: now,
-            next_sweep: now,
+            next_round: now,
             swept_share: PartitionShare::default(),
             last_swept_store: String::new(),
         };
@@ -62,27 +62,27 @@ impl SalesFollower {
         self.stock.backlog.status()
     }
 
-    /// Waits until a round is due, for at most two seconds, and posts it. A step that fails does not stop the others,
-    /// and a later round tries its stores again.
+    /// Waits until a round is due, for at most two seconds, and posts it. What a round has left over is posted at once.
+    /// A step that fails does not stop the others, and its stores are tried again.
     pub async fn follow(&self) -> Result<(), DbErr> {
         let backlog = &self.stock.backlog;
         let mut schedule = self.schedule.lock().await;
         let filled = backlog.filled.notified();
-        if !backlog.lock().is_urgent(Instant::now(), schedule.last_round) {
-            timeout_at(schedule.next_sweep, filled).await.ok();
+        let has_left_over = backlog.lock().has_left_over(Instant::now(), schedule.last_round);
+        if !has_left_over && !backlog.lock().fills_round() {
+            timeout_at(schedule.next_round, filled).await.ok();
         }
 
         let share = self.partitions.borrow().clone();
-        let is_sweep_due = Instant::now() >= schedule.next_sweep;
-        if is_sweep_due {
-            schedule.next_sweep = Instant::now() + SWEEP_INTERVAL;
+        let is_new_round = Instant::now() >= schedule.next_round || backlog.lock().fills_round();
+        if is_new_round {
+            schedule.next_round = Instant::now() + ROUND_INTERVAL;
             self.sweep(&share, &mut schedule).await?;
+            schedule.last_round = Instant::now();
         }
-
-        schedule.last_round = Instant::now();
-        let steps = backlog.lock().plan_round(&share, schedule.last_round);
+        let steps = backlog.lock().plan_round(&share, Instant::now(), schedule.last_round);
         let posted = self.post_round(&share, &steps).await;
-        if is_sweep_due && !backlog.is_unused.load(Ordering::Relaxed) {
+        if is_new_round && !backlog.is_unused.load(Ordering::Relaxed) {
             self.stock.settle_costs().await?;
         }
         posted
@@ -117,7 +117,7 @@ impl SalesFollower {
         // It is done here, so that no visitor waits for it after a large import.
         if let Err(error) = self.stock.index_catalogue().await {
             self.stock.backlog.lock().advanced_at = None;
-            sleep(SWEEP_INTERVAL).await;
+            sleep(ROUND_INTERVAL).await;
             return Err(error);
         }
 

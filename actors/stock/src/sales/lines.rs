@@ -1,7 +1,9 @@
 //! Books the lines of receipts: their revenue, the goods that they move, and the sales that returns answer.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 
+use db::Executor;
 use domain::receipt::ReceiptKind;
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use sea_orm::DbErr;
@@ -22,14 +24,25 @@ struct ReceiptBatch<'a> {
     returns: NewReturns,
 }
 
-pub(super) async fn book(change: &StockTransaction, cause: PostingCause, receipts: &[Receipt]) -> Result<(), DbErr> {
-    let codes: BTreeSet<&str> =
-        receipts.iter().flat_map(|receipt| &receipt.lines).map(|line| line.code.0.as_str()).collect();
+/// Most shops have no recipes, and need not list their items for them.
+async fn recipes_for(db: &dyn Executor, receipts: &[Cow<'_, Receipt>]) -> Result<Recipes, DbErr> {
+    if !setup::has_recipes(db).await? {
+        return Ok(Recipes::default());
+    }
+    let codes = receipts.iter().flat_map(|receipt| &receipt.lines).map(|line| line.code.0.as_str()).collect();
+    setup::recipes_of(db, codes).await
+}
+
+pub(super) async fn book(
+    change: &StockTransaction,
+    cause: PostingCause,
+    receipts: &[Cow<'_, Receipt>],
+) -> Result<(), DbErr> {
     let mut batch = ReceiptBatch {
-        recipes: setup::recipes_of(&change.transaction, codes).await?,
+        recipes: recipes_for(&change.transaction, receipts).await?,
         deposits: change.deposits().await?,
         posting: LedgerPosting::new(change, cause),
-        movements: Vec::new(),
+        movements: Vec::with_capacity(receipts.iter().map(|receipt| receipt.lines.len()).sum()),
         returns: NewReturns::default(),
     };
     let mut sales = Vec::new();
@@ -81,7 +94,7 @@ impl ReceiptBatch<'_> {
         let about = if self.recipes.is_made_to_order(code, at_ms) { code } else { "" };
         for ((item, quantity), part) in parts.into_iter().zip(0..) {
             let movement = StockMovement {
-                store: receipt.store.to_string(),
+                store: receipt.store.as_str().to_owned(),
                 item,
                 key: MovementKey { at_ms, till, rank: number, number, line: i64::from(line.line) * PER_LINE + part },
                 kind,

@@ -1,5 +1,6 @@
 //! Finds the receipts that a step posts. Those that this process has just applied are still in its memory, decoded.
 
+use std::borrow::Cow;
 use std::collections::HashMap;
 
 use chrono::NaiveDate;
@@ -15,29 +16,31 @@ use trade::receipts::StoredReceipt;
 use super::NextReceipts;
 use crate::rows::unreadable;
 
-pub(super) struct PendingReceipt {
+pub(super) struct PendingReceipt<'a> {
     pub(super) sequence: i64,
     pub(super) business_day: NaiveDate,
     pub(super) at_ms: i64,
-    content: PendingContent,
+    content: PendingContent<'a>,
 }
 
-enum PendingContent {
+enum PendingContent<'a> {
     Stored(StoredReceipt),
-    Remembered(Box<Receipt>),
+    Remembered(&'a Receipt),
 }
 
-impl PendingReceipt {
-    fn stored(stored: StoredReceipt) -> PendingReceipt {
+impl<'a> PendingReceipt<'a> {
+    fn stored(stored: StoredReceipt) -> PendingReceipt<'a> {
         let StoredReceipt { sequence, business_day, at_ms, .. } = stored;
         PendingReceipt { sequence, business_day, at_ms, content: PendingContent::Stored(stored) }
     }
 
     /// Returns `None` for a receipt that has only used up a number.
-    pub(super) fn into_closed(self) -> Result<Option<Receipt>, DbErr> {
+    pub(super) fn into_closed(self) -> Result<Option<Cow<'a, Receipt>>, DbErr> {
         match self.content {
-            PendingContent::Remembered(receipt) => Ok(Some(*receipt)),
-            PendingContent::Stored(stored) if stored.kind.is_closed() => stored.decode().map(Some).map_err(unreadable),
+            PendingContent::Remembered(receipt) => Ok(Some(Cow::Borrowed(receipt))),
+            PendingContent::Stored(stored) if stored.kind.is_closed() => {
+                Ok(Some(Cow::Owned(stored.decode().map_err(unreadable)?)))
+            }
             PendingContent::Stored(_) => Ok(None),
         }
     }
@@ -55,7 +58,7 @@ impl RememberedReceipts {
     }
 
     /// Returns `None` unless it has all receipts of the page, and the till's head shows that they were applied.
-    fn whole_page(&self, page: &NextReceipts<'_>) -> Option<Vec<PendingReceipt>> {
+    fn whole_page(&self, page: &NextReceipts<'_>) -> Option<Vec<PendingReceipt<'_>>> {
         let head = &page.till.head;
         let of_till = self.0.get(&head.address).filter(|_| head.is_linked && head.parked == 0)?;
         let unseen = page.till.seen.gaps(head.last_sequence).into_iter().flat_map(|(first, last)| first..=last);
@@ -67,14 +70,14 @@ impl RememberedReceipts {
                 sequence,
                 business_day: receipt.business_day,
                 at_ms: receipt.at.timestamp_millis(),
-                content: PendingContent::Remembered(receipt.clone()),
+                content: PendingContent::Remembered(receipt),
             });
         }
         Some(receipts)
     }
 
     /// Fills each page from memory, or else from the database.
-    pub(super) async fn fill(&self, db: &dyn Executor, pages: &mut [NextReceipts<'_>]) -> Result<(), DbErr> {
+    pub(super) async fn fill<'a>(&'a self, db: &dyn Executor, pages: &mut [NextReceipts<'a>]) -> Result<(), DbErr> {
         let mut unknown = Vec::new();
         for page in pages {
             match self.whole_page(page) {

@@ -1,5 +1,7 @@
 //! Corrects the moments that a till's wrong clock gave. A correction is stored, so that a rebuild comes to the same.
 
+use std::borrow::Cow;
+
 use chrono::{DateTime, NaiveDate, NaiveTime};
 use db::bulk::{self, UpsertSpec};
 use db::lookup::KeyedSelect;
@@ -57,10 +59,10 @@ pub(super) async fn redate(change: &StockTransaction, pages: &mut [NextReceipts<
     bulk::write(&change.transaction, &REDATED, rows).await
 }
 
-pub(super) fn dated(receipt: Receipt, at_ms: i64) -> Receipt {
+pub(super) fn dated(receipt: Cow<'_, Receipt>, at_ms: i64) -> Cow<'_, Receipt> {
     if receipt.at.timestamp_millis() == at_ms {
         return receipt;
     }
     let at = DateTime::from_timestamp_millis(at_ms).map_or(receipt.at, |at| at.with_timezone(receipt.at.offset()));
-    Receipt { at, business_day: receipt.business_day.min(at.date_naive()), ..receipt }
+    Cow::Owned(Receipt { at, business_day: receipt.business_day.min(at.date_naive()), ..receipt.into_owned() })
 }

@@ -5,7 +5,7 @@ use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
 use harness::effort;
-use sandbox::books::{Books, Moment, assert_same, document, pieces, receipt};
+use sandbox::books::{Books, Moment, all_day_sums, assert_same, document, pieces, receipt};
 use sandbox::{in_system, model, retail};
 use stock::rules::recipe::Recipe;
 use stock::rules::supply::ItemDemand;
@@ -79,7 +79,8 @@ fn goods_sold_before_their_delivery_cost_what_it_says_and_leave_no_value_behind(
         assert_eq!(till_state.held("S1", "A").await, [-3_000, -3_000, -3_000]);
         till_state.enter(document(StockDocumentKind::Delivery, "S1", day(3), &[("A", 3, "11.00")])).await;
         assert_eq!(till_state.held("S1", "A").await, [0; 3]);
-        let cost = "SELECT CAST(SUM(fifo) AS BIGINT) FROM stock_day WHERE kind IN ('sale', 'shortfall')";
+        let cost =
+            &format!("SELECT CAST(SUM(fifo) AS BIGINT) FROM {} WHERE kind IN ('sale', 'shortfall')", all_day_sums());
         assert_eq!(till_state.rows::<i64>(cost).await, [-4_300]);
     });
 }
@@ -97,7 +98,10 @@ fn stock_is_kept_from_the_earliest_document_and_no_receipt_is_posted_twice() {
         till_state.enter(document(StockDocumentKind::Count, "S1", day(4), &[("A", 5, "2.00")])).await;
         till_state.stock.catch_up().await.expect("posted");
         assert_eq!(till_state.held("S1", "A").await, [13_000, 1_671, 1_600]);
-        assert_eq!(till_state.rows::<i64>("SELECT CAST(SUM(sold) AS BIGINT) FROM stock_day").await, [2_000]);
+        assert_eq!(
+            till_state.rows::<i64>(&format!("SELECT CAST(SUM(sold) AS BIGINT) FROM {}", all_day_sums())).await,
+            [2_000]
+        );
     });
 }
 

@@ -2,7 +2,7 @@
 
 use chrono::TimeDelta;
 use domain::stock::document::{StockDocument, StockDocumentKind};
-use sandbox::books::{Books, document};
+use sandbox::books::{Books, all_day_sums, document};
 use sandbox::in_system;
 use sandbox::stock_room::{at, enter, open};
 use sandbox::visitor::Visitor;
@@ -203,7 +203,7 @@ fn places_that_were_typed_in_two_ways_become_one_and_closed_days_stay() {
         ] {
             sea_orm::ConnectionTrait::execute_unprepared(&books.database.writer, change).await.expect("changed");
         }
-        let closed = "SELECT CAST(SUM(average) AS BIGINT) FROM stock_day WHERE day <= '2026-06-01'";
+        let closed = &format!("SELECT CAST(SUM(average) AS BIGINT) FROM {} WHERE day <= '2026-06-01'", all_day_sums());
         assert_eq!((books.held("S1", "A").await[0], books.rows::<i64>(closed).await), (20_000, vec![10_000]));
 
         books.stock.list_places().await.expect("listed");
@@ -211,7 +211,10 @@ fn places_that_were_typed_in_two_ways_become_one_and_closed_days_stay() {
             (books.held("S1", "A").await, books.rows::<i64>(closed).await),
             ([10_000, 5_000, 5_000], vec![10_000])
         );
-        assert_eq!(books.rows::<i64>("SELECT CAST(SUM(average) AS BIGINT) FROM stock_day").await, [5_000]);
+        assert_eq!(
+            books.rows::<i64>(&format!("SELECT CAST(SUM(average) AS BIGINT) FROM {}", all_day_sums())).await,
+            [5_000]
+        );
         assert_eq!(books.stock.document(2).await.expect("the count").place, "Back room");
         assert_eq!(books.stock.rebuild().await.expect("rebuilt").1, 0);
     });

@@ -3,7 +3,7 @@
 use domain::money::Money;
 use domain::stock::document::{LandedCharge, SpreadRule, StockDocument, StockDocumentKind};
 use domain::vat::VatRate;
-use sandbox::books::{Books, document};
+use sandbox::books::{Books, all_day_sums, document};
 use sandbox::in_system;
 use sandbox::management::between;
 use sandbox::stock_room::{at, enter, open};
@@ -135,8 +135,11 @@ fn freight_for_a_closed_month_changes_nothing_in_that_month() {
         let delivery = books.enter(document(StockDocumentKind::Delivery, "S1", day(1), &[("A", 10, "10.00")])).await;
         books.enter(document(StockDocumentKind::WriteOff, "S1", day(2), &[("A", 4, "")])).await;
         books.stock.close("test", day(5).date_naive()).await.expect("closed");
-        let closed =
-            format!("SELECT kind, average, fifo FROM stock_day WHERE day <= '{}' ORDER BY 1", day(5).date_naive());
+        let closed = format!(
+            "SELECT kind, average, fifo FROM {} WHERE day <= '{}' ORDER BY 1",
+            all_day_sums(),
+            day(5).date_naive()
+        );
         let before: Vec<(String, i64, i64)> = books.rows(&closed).await;
 
         let charge = LandedCharge {

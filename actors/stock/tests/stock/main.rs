@@ -21,6 +21,7 @@ mod phone;
 mod previews;
 mod rest;
 mod restores;
+mod running_sales;
 mod scenarios;
 mod season;
 mod storekeeper;

@@ -13,7 +13,7 @@ use messages::v1::receipt::Receipt;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use rust_decimal::Decimal;
-use sandbox::books::{Books, Moment, assert_same, document, pieces, receipt};
+use sandbox::books::{Books, Moment, all_day_sums, assert_same, document, pieces, receipt};
 use sandbox::in_system;
 use sandbox::model::{self, Event, EventKind};
 use stock::rules::recipe::Recipe;
@@ -345,7 +345,11 @@ async fn live_through(seed: u64, posters: MonthPosters) {
     let mut all = Vec::<Receipt>::new();
     let mut unsent = Vec::<(i64, Receipt)>::new();
     let mut sequences = BTreeMap::new();
-    let closed_days = "SELECT store || item || kind || about, CAST(day AS TEXT), quantity, average, fifo, revenue FROM stock_day WHERE day <= '2026-03-10' ORDER BY 1, 2";
+    let closed_days = &format!(
+        "SELECT store || item || kind || about, CAST(day AS TEXT), quantity, average, fifo, revenue FROM {} \
+         WHERE day <= '2026-03-10' ORDER BY 1, 2",
+        all_day_sums()
+    );
     let mut closed = Vec::<ClosedDay>::new();
     for day in 0..DAYS + 15 {
         month.till_state.clock.set(start + TimeDelta::days(day) + TimeDelta::hours(9));
@@ -402,7 +406,8 @@ async fn live_through(seed: u64, posters: MonthPosters) {
             till_state.rows::<ClosedDay>(closed_days).await == closed && !closed.is_empty(),
             "seed {seed}, {what}: a closed day changed"
         );
-        let revenue = till_state.rows::<i64>("SELECT CAST(SUM(revenue) AS BIGINT) FROM stock_day").await;
+        let revenue =
+            till_state.rows::<i64>(&format!("SELECT CAST(SUM(revenue) AS BIGINT) FROM {}", all_day_sums())).await;
         assert_eq!(revenue, [all.iter().map(net).sum::<i64>()], "seed {seed}, {what}");
         let documents = Vec::from_iter(month.posted.values());
         let days = [0, 4, 10, 11, 19, 50].map(|day| (start + TimeDelta::days(day)).date_naive());

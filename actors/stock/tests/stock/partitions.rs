@@ -14,7 +14,7 @@ use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, join_all};
 use harness::eventually;
 use messages::v1::receipt::Receipt;
-use sandbox::books::{Books, Moment, assert_same, document, pieces, receipt};
+use sandbox::books::{Books, Moment, all_day_sums, assert_same, document, pieces, receipt};
 use sandbox::in_system;
 use sea_orm::{DatabaseTransaction, DbErr};
 use stock::Stock;
@@ -34,7 +34,7 @@ async fn lease_of(books: &Books, store: &str) -> PartitionShare {
     PartitionShare::leased(lease::take(writer, &role, "test", Duration::ZERO, 1).await.expect("taken"))
 }
 
-fn other_process(books: &Books) -> Stock {
+pub(super) fn other_process(books: &Books) -> Stock {
     Stock::new(books.database.clone(), books.clock.clone())
 }
 
@@ -77,12 +77,12 @@ impl LevelWatcher for PostingGate {
     }
 }
 
-fn hour(number: i64) -> Moment {
+pub(super) fn hour(number: i64) -> Moment {
     "2026-03-01T00:00:00Z".parse::<Moment>().expect("a time") + TimeDelta::hours(number)
 }
 
 /// Each store has one piece of "A" for 1.00.
-async fn open(stores: &[&str]) -> (TempDir, Books) {
+pub(super) async fn open(stores: &[&str]) -> (TempDir, Books) {
     let folder = tempfile::tempdir().expect("a folder");
     let books = Books::open(folder.path(), hour(72), ["A".to_owned()]).await;
     for store in stores {
@@ -91,11 +91,11 @@ async fn open(stores: &[&str]) -> (TempDir, Books) {
     (folder, books)
 }
 
-fn one_piece(store: &str, sequence: u64, at: Moment, is_return: bool) -> Receipt {
+pub(super) fn one_piece(store: &str, sequence: u64, at: Moment, is_return: bool) -> Receipt {
     receipt((store, 1, sequence), at, is_return, &[("A".to_owned(), pieces(1), Money::from_minor(900))])
 }
 
-fn sales(store: &str, count: u32) -> Vec<Receipt> {
+pub(super) fn sales(store: &str, count: u32) -> Vec<Receipt> {
     (1..=count).map(|nth| one_piece(store, nth.into(), hour(2) + TimeDelta::seconds(nth.into()), false)).collect()
 }
 
@@ -103,7 +103,7 @@ async fn count_sold(books: &Books) -> i64 {
     books.rows("SELECT COUNT(*) FROM stock_movement WHERE till > 0").await[0]
 }
 
-async fn assert_equals_rebuild(books: &Books) {
+pub(super) async fn assert_equals_rebuild(books: &Books) {
     let posted = books.history().await;
     books.stock.rebuild().await.expect("rebuilt");
     assert_same(&posted, &books.history().await, "against a rebuild");
@@ -145,7 +145,10 @@ fn costs_cross_between_stores_that_are_posted_at_once_and_a_closing_waits_for_th
         books.stock.close("test", hour(0).date_naive()).await.expect("closed");
         assert_eq!(books.held("S1", "A").await, [2_000, 800, 800]);
         assert_eq!(books.held("S2", "A").await, [2_000, 400, 400]);
-        assert_eq!(books.rows::<i64>("SELECT COUNT(*) FROM stock_day WHERE day > '2026-03-01'").await, [0]);
+        assert_eq!(
+            books.rows::<i64>(&format!("SELECT COUNT(*) FROM {} WHERE day > '2026-03-01'", all_day_sums())).await,
+            [0]
+        );
         assert_equals_rebuild(&books).await;
     });
 }
@@ -184,7 +187,7 @@ fn the_intake_waits_for_a_follower_that_advances_but_not_for_one_that_is_stuck()
         let (_folder, books) = open(&["S1"]).await;
         let follower = SalesFollower::new(books.stock.clone(), PartitionShare::always_whole());
         let intake = follower.watching(Arc::new(TradeLedger::new(false)));
-        books.take_through(&*intake, &sales("S1", 3_100)).await;
+        books.take_through(&*intake, &sales("S1", 4_600)).await;
         assert!(intake.ready().now_or_never().is_some(), "the follower has never run");
 
         follower.follow().await.expect("posted");
@@ -192,7 +195,7 @@ fn the_intake_waits_for_a_follower_that_advances_but_not_for_one_that_is_stuck()
         timeout(DEADLINE, intake.ready()).await.expect("the wait is bounded");
         assert!(intake.ready().now_or_never().is_some(), "the follower stands still");
         let status = follower.status();
-        assert_eq!([status.posted, status.waiting], [500, 2_600]);
+        assert_eq!([status.posted, status.waiting], [500, 4_100]);
         assert!(status.lag >= Duration::from_secs(3), "{status:?}");
 
         follower.follow().await.expect("posted");
@@ -227,6 +230,29 @@ fn a_follower_posts_from_memory_only_what_its_database_has() {
 }
 
 #[test]
+fn a_follower_does_not_trust_its_memory_of_a_till_whose_documents_are_not_all_applied() {
+    in_system(async {
+        let stores = ["S1", "S2"];
+        let (_folder, books) = open(&stores).await;
+        let (_other_folder, elsewhere) = open(&[]).await;
+        let follower = SalesFollower::new(books.stock.clone(), PartitionShare::always_whole());
+        let intake = follower.watching(Arc::new(TradeLedger::new(false)));
+        // It remembers returns that were rolled back, and the database has sales with their numbers.
+        elsewhere.take_through(&*intake, &stores.map(|store| one_piece(store, 1, hour(2), true))).await;
+        books.take(&stores.map(|store| one_piece(store, 1, hour(2), false))).await;
+        let writer = &books.database.writer;
+        let heads = "UPDATE origin_head SET sequence = CASE store WHEN 'S1' THEN 0 ELSE 2 END";
+        scratch::run(writer, heads, []).await.expect("written");
+        let park = "INSERT INTO parked (store, till, sequence, id, type_id, schema, origin_chain, created_ms, body, \
+                    peer, peer_role, reason, parked_ms, tries) VALUES ('S2', 1, 2, $1, 1, 1, $2, 0, $2, 'S2', 'store', '', 0, 0)";
+        scratch::run(writer, park, [uuid::Uuid::nil().into(), vec![0_u8; 16].into()]).await.expect("parked");
+
+        follower.follow().await.expect("posted");
+        assert_eq!([books.held("S1", "A").await, books.held("S2", "A").await], [[0; 3]; 2]);
+    });
+}
+
+#[test]
 fn a_damaged_receipt_stops_only_its_own_store() {
     in_system(async {
         let stores = ["S1", "S2", "S3"];
@@ -247,13 +273,21 @@ fn a_damaged_receipt_stops_only_its_own_store() {
 
 #[test]
 fn an_upgraded_ledger_goes_on_from_its_balances() {
-    const DOWNGRADE: [&str; 6] = [
+    const DOWNGRADE: [&str; 14] = [
+        "DROP INDEX stock_balance_sales_day",
+        "ALTER TABLE stock_balance DROP COLUMN sales_day",
+        "ALTER TABLE stock_balance DROP COLUMN day_quantity",
+        "ALTER TABLE stock_balance DROP COLUMN day_average",
+        "ALTER TABLE stock_balance DROP COLUMN day_fifo",
+        "ALTER TABLE stock_balance DROP COLUMN day_sold",
+        "ALTER TABLE stock_balance DROP COLUMN day_revenue",
+        "ALTER TABLE stock_store DROP COLUMN change_id",
         "DROP TABLE stock_revision",
         "DROP TABLE stock_pending_cost",
         "ALTER TABLE stock_store DROP COLUMN revision",
         "ALTER TABLE stock_balance ADD COLUMN revision BIGINT NOT NULL DEFAULT 7",
         "CREATE INDEX stock_balance_revision ON stock_balance (store, revision, item)",
-        "DELETE FROM seaql_migrations WHERE version = 'm20270101_stock_partitions'",
+        "DELETE FROM seaql_migrations WHERE version IN ('m20270101_stock_partitions', 'm20270102_stock_sales_days')",
     ];
     in_system(async {
         let (folder, old) = open(&["S1"]).await;

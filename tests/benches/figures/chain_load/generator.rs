@@ -3,6 +3,7 @@
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
+use std::sync::LazyLock;
 
 use chrono::Utc;
 use domain::ids::{StoreId, TillId};
@@ -23,12 +24,12 @@ use tokio::task::JoinSet;
 use uuid::Uuid;
 
 use super::webhook_sink::ReceiptChecksum;
-use super::{LoadPlan, ReceiptFollowers};
+use super::{LoadPlan, ReceiptFollowers, SAMPLE_INTERVAL, bench_setting};
 use crate::{PATIENCE, ledger};
 
 pub(super) const STORE_TOKEN: &str = "the token of a generated store";
 /// Each store sells this many of the catalogue's items.
-const ITEMS_PER_STORE: u64 = 200;
+static ITEMS_PER_STORE: LazyLock<u64> = LazyLock::new(|| bench_setting("ITEMS", 200));
 const TILLS_PER_STORE: usize = 4;
 /// A chain of any size has this many receipts under way. The stores take turns.
 const RECEIPTS_IN_FLIGHT: usize = 1_000;
@@ -43,11 +44,11 @@ pub(super) fn store_code(index: usize) -> String {
 
 /// Lists the numbers of the items that a store sells.
 pub(super) fn assortment(index: usize) -> impl Iterator<Item = u64> {
-    (0..ITEMS_PER_STORE).map(move |position| item_at(index, position))
+    (0..*ITEMS_PER_STORE).map(move |position| item_at(index, position))
 }
 
 fn item_at(store_index: usize, position: u64) -> u64 {
-    (store_index as u64 * 37 + position % ITEMS_PER_STORE) % ledger::ITEMS
+    (store_index as u64 * 37 + position % *ITEMS_PER_STORE) % ledger::ITEMS
 }
 
 #[derive(Default)]
@@ -95,6 +96,22 @@ impl StoreGenerator {
 
     pub(super) fn start_selling(&self) {
         self.traffic.turns.add_permits(RECEIPTS_IN_FLIGHT);
+    }
+
+    /// Returns when no receipt is under way. Each store that waits for its turn still gets it.
+    pub(super) async fn pause(&self) {
+        let all_turns = tokio::time::timeout(PATIENCE, self.traffic.turns.acquire_many(RECEIPTS_IN_FLIGHT as u32));
+        all_turns.await.expect("all receipts are acknowledged").expect("the stores are still linked").forget();
+    }
+
+    pub(super) fn tills(&self) -> u64 {
+        (self.stores.len() * TILLS_PER_STORE) as u64
+    }
+
+    pub(super) async fn until_all_tills_sold(&self) {
+        let tills = self.tills();
+        let look = async || if self.acknowledged() >= tills { Ok(()) } else { Err(self.acknowledged().to_string()) };
+        harness::eventually("a receipt of each till", 5 * PATIENCE, SAMPLE_INTERVAL, look).await;
     }
 
     pub(super) fn acknowledged(&self) -> u64 {
@@ -211,6 +228,6 @@ impl GeneratedStore {
         self.place = self.place.next(id, &body);
         let origin = Origin { store: self.code.clone(), till, sequence: at_till.sequence, chain: at_till.chain };
         let document = ReceivedDocument { id, type_id: closed.type_id(), schema: 1, origin, created_ms, body };
-        NumberedDocument { place: self.place, document }
+        NumberedDocument::new(self.place, document)
     }
 }

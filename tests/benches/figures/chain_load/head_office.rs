@@ -20,7 +20,7 @@ use tempfile::TempDir;
 
 use super::generator::{STORE_TOKEN, assortment, store_code};
 use super::usage::{ProcessStat, ResourceUsage, family_worked};
-use super::{LoadPlan, ReceiptFollowers, events_per_call};
+use super::{LoadPlan, ReceiptFollowers, SAMPLE_INTERVAL, events_per_call};
 use crate::{PATIENCE, ledger, table};
 
 const DATABASE_FILE: &str = "hq.sqlite";
@@ -94,6 +94,15 @@ impl LoadedOffice {
         total.unwrap_or(0).try_into().expect(selection)
     }
 
+    /// The head office gives each new till a record, once in its life.
+    pub(super) async fn until_registered(&self, tills: u64) {
+        let look = async || {
+            let registered = self.total("COUNT(*) FROM dataset_row WHERE key LIKE 'till/%'").await;
+            if registered >= tills { Ok(()) } else { Err(registered.to_string()) }
+        };
+        harness::eventually("the records of all tills", 5 * PATIENCE, SAMPLE_INTERVAL, look).await;
+    }
+
     pub(super) async fn assert_total(&self, selection: &str, expected: u64) {
         assert_eq!(self.total(selection).await, expected, "{selection}");
     }
@@ -110,7 +119,14 @@ impl LoadedOffice {
         progress
     }
 
-    /// PostgreSQL's time and WAL are those of the whole server, so nobody else may use it.
+    async fn worked_for_other_databases(&self) -> Duration {
+        let select =
+            db::sql("SELECT pid FROM pg_stat_activity WHERE datname <> current_database() AND usename IS NOT NULL", []);
+        let backends: Vec<i32> = select.fetch_column(&self.database.reader).await.expect("sessions");
+        backends.into_iter().filter_map(|pid| ProcessStat::read(pid.unsigned_abs())).map(|stat| stat.worked).sum()
+    }
+
+    /// PostgreSQL's background work and WAL are those of the whole server, so nobody else may write to it.
     pub(super) async fn usage(&self) -> ResourceUsage {
         let mut usage = ResourceUsage {
             head_office: self.processes.iter().map(|process| family_worked(process.program.process_id())).sum(),
@@ -120,7 +136,8 @@ impl LoadedOffice {
         };
         if self.postgres_url.is_some() {
             let backend = ProcessStat::read(self.total("pg_backend_pid()").await as u32);
-            usage.postgres = family_worked(backend.expect("PostgreSQL runs on this machine").parent);
+            let for_others = self.worked_for_other_databases().await;
+            usage.postgres = family_worked(backend.expect("PostgreSQL runs on this machine").parent) - for_others;
             usage.wal_bytes = Some(self.total("pg_current_wal_lsn() - '0/0'").await);
             usage.database_bytes = self.total("pg_database_size(current_database())").await;
         } else {

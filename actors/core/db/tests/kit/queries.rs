@@ -80,3 +80,23 @@ async fn long_lists_are_summed_and_looked_up_whatever_their_rows_share() {
         assert_eq!(found, Vec::from_iter(expected));
     }
 }
+
+#[tokio::test]
+async fn rows_that_are_all_alike_or_have_nulls_are_all_stored() {
+    const NOTES: UpsertSpec = UpsertSpec::new("note", &["length", "text"]);
+    let folder = tempfile::tempdir().unwrap();
+    let database = scratch::open(folder.path(), "alike.sqlite").await;
+    let transaction = database.begin().await.unwrap();
+    db::sql("CREATE TABLE note (length BIGINT, text TEXT)", []).execute(&transaction).await.unwrap();
+    for pattern in [[None, None], [Some("a"), Some("a")], [None, Some("a")]] {
+        for count in [2, 256, 800] {
+            let texts = Vec::from_iter(pattern.into_iter().cycle().take(count).map(|text| text.map(str::to_owned)));
+            let values = texts.iter().flat_map(|text| [1_i64.into(), text.clone().into()]).collect();
+            db::bulk::write(&transaction, &NOTES, values).await.unwrap();
+            let stored =
+                db::sql("SELECT text FROM note WHERE length = 1", []).fetch_column::<Option<String>>(&transaction);
+            assert_eq!(stored.await.unwrap(), texts);
+            db::sql("DELETE FROM note", []).execute(&transaction).await.unwrap();
+        }
+    }
+}

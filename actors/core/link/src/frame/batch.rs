@@ -54,6 +54,7 @@ pub(crate) fn documents_from_bytes(bytes: &[u8], count: u32) -> Result<Vec<Numbe
         let body = fields.take("body")?;
         documents.push(NumberedDocument {
             place,
+            body_hash: None,
             document: ReceivedDocument { id, type_id, schema, origin, created_ms, body },
         });
     }

@@ -11,6 +11,7 @@ use db::database::Database;
 use db::lookup::{self, LookupSpec};
 use db::partitions::PartitionShare;
 use db::writes::Writes;
+use futures_util::future::join;
 use sea_orm::{DatabaseTransaction, FromQueryResult, Value};
 
 use super::origins::{ChainStart, OriginHeads};
@@ -59,7 +60,10 @@ impl PeerBatch {
             peer: peer.clone(),
             before,
             places: batch.iter().map(|numbered| numbered.place).collect(),
-            documents: batch.iter().map(|numbered| IncomingDocument::from(&numbered.document)).collect(),
+            documents: batch
+                .iter()
+                .map(|numbered| IncomingDocument::new(numbered.document.clone(), numbered.body_hash))
+                .collect(),
             block: OnceLock::new(),
         }))
     }
@@ -79,14 +83,14 @@ pub(crate) async fn take_group(
     database: &Database,
     share: &PartitionShare,
     apply: &dyn Apply,
-    group: &[Arc<PeerBatch>],
+    group: Vec<Arc<PeerBatch>>,
 ) -> Result<Vec<CommittedBatch>, TakeError> {
     let documents: Vec<IncomingDocument> = group.iter().flat_map(|batch| &batch.documents).cloned().collect();
     if documents.len() >= LARGE_GROUP_DOCUMENTS {
-        let group = group.to_vec();
+        let group = group.clone();
         tokio::task::spawn_blocking(move || prepare_ahead(&group));
     }
-    let spans = spans_of(group);
+    let spans = spans_of(&group);
     let peers: Vec<&str> = group.iter().map(|batch| batch.peer.name.as_str()).collect();
 
     // Every further attempt has set at least one more document aside.
@@ -96,10 +100,10 @@ pub(crate) async fn take_group(
         lookup::prefer_indexes(&transaction).await?;
         share.check(&transaction, &peers).await?;
         let now_ms = Utc::now().timestamp_millis();
-        let cursor_rows = claim_cursors(&transaction, group, now_ms).await?;
+        let cursor_rows = claim_cursors(&transaction, &group, now_ms).await?;
         let mut heads = OriginHeads::lock(&transaction, &documents).await?;
         let mut is_known = Vec::with_capacity(documents.len());
-        for batch in group {
+        for batch in &group {
             is_known.extend(heads.follow(&batch.peer.name, &batch.documents, ChainStart::AtTheHead)?);
         }
         let blocked_tills = parked::tills_with_parked(&transaction, heads.keys()).await?;
@@ -133,7 +137,9 @@ pub(crate) async fn take_group(
         let blocks: Vec<&ArchiveBlock> = group.iter().filter_map(|batch| batch.block()).collect();
         archive::add_blocks(&mut writes, &blocks, now_ms).await?;
         writes.flush().await?;
-        transaction.commit().await?;
+        // Hundreds of decoded receipts take a while to free, and the commit waits for the disk anyway.
+        let (result, ()) = join(transaction.commit(), async { drop((offered, documents, group)) }).await;
+        result?;
         return Ok(committed);
     }
 }

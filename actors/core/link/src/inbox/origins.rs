@@ -68,7 +68,7 @@ impl OriginHeads {
             let origin = &document.origin;
             let theirs = ChainPosition { sequence: origin.sequence, chain: origin.chain };
             let whose = || format!("{}/{} (brought by {peer})", origin.store, origin.till);
-            let next = head.next(document.id, &document.body);
+            let next = head.next_hashed(document.id, document.body_hash());
             if theirs.sequence < head.sequence || theirs == *head {
                 is_known[index] = true;
             } else if theirs.sequence == head.sequence {

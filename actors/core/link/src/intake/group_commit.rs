@@ -33,7 +33,7 @@ const SQLITE_GROUPS_MAX: usize = 2;
 /// A group waits this long for each further peer that the last one had. A lone store never waits.
 const GATHERING_PER_PEER: Duration = Duration::from_millis(10);
 /// No group gathers for longer, even if the one before it is held up by a lock.
-const GATHERING_MAX: Duration = Duration::from_millis(200);
+const GATHERING_MAX: Duration = Duration::from_millis(500);
 
 /// Commits the batches of many peers together. A batch that is refused fails alone. It is cheap to clone.
 #[derive(Clone)]
@@ -107,7 +107,10 @@ impl GroupWriter {
         let running_max = if is_postgres { POSTGRES_GROUPS_MAX } else { SQLITE_GROUPS_MAX };
         let mut running = JoinSet::new();
         let mut earliest = Instant::now();
+        let mut gathering = Duration::ZERO;
         while let Some(first) = waiting.recv().await {
+            // After a slow commit the time has run out, but most of its peers have yet to send their next batch.
+            earliest = earliest.max(Instant::now() + gathering / 2);
             let latest = Instant::now() + GATHERING_MAX;
             let mut group = OpenGroup::default();
             group.add(first);
@@ -125,7 +128,8 @@ impl GroupWriter {
             }
 
             let further_peers = group.members.len() as u32 - 1;
-            earliest = Instant::now() + GATHERING_MAX.min(GATHERING_PER_PEER * further_peers);
+            gathering = GATHERING_MAX.min(GATHERING_PER_PEER * further_peers);
+            earliest = Instant::now() + gathering;
             running.spawn(self.clone().commit(group.members));
         }
     }
@@ -166,7 +170,7 @@ impl GroupWriter {
         let share = self.share.borrow().clone();
         let batches: Vec<Arc<PeerBatch>> = part.iter().map(|waiting| waiting.batch.clone()).collect();
         // A panic rolls the transaction back. It must cost only the store whose document caused it.
-        let attempt = AssertUnwindSafe(take_group(&self.database, &share, self.apply.as_ref(), &batches));
+        let attempt = AssertUnwindSafe(take_group(&self.database, &share, self.apply.as_ref(), batches));
         attempt.catch_unwind().await.map_err(|_| DbErr::Custom("applying the documents panicked".to_owned()))?
     }
 }

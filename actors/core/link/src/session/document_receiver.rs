@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use super::{LinkIncident, SendWindow, fork};
-use crate::chain::ChainPosition;
+use crate::chain::{BodyHash, ChainPosition};
 use crate::document::{BATCH_BYTES_MAX, BATCH_DOCUMENTS_MAX, DOCUMENT_BYTES_MAX, ENVELOPE_BYTES_MAX, NumberedDocument};
 
 #[derive(Clone, Debug, Default)]
@@ -84,7 +84,8 @@ impl DocumentReceiver {
                 return Ok(ReceiverReply::Missing { expected });
             }
 
-            let ours = self.accepted.next(numbered.document.id, &numbered.document.body);
+            let body_hash = BodyHash::of(&numbered.document.body);
+            let ours = self.accepted.next_hashed(numbered.document.id, body_hash);
             if ours.chain != theirs.chain {
                 return Err(fork(&self.peer, ours, theirs));
             }
@@ -93,7 +94,7 @@ impl DocumentReceiver {
             self.accepted = ours;
             self.is_gap_reported = false;
             self.bytes += size(&numbered);
-            self.waiting.push_back(numbered);
+            self.waiting.push_back(NumberedDocument { body_hash: Some(body_hash), ..numbered });
             accepted_any = true;
         }
         Ok(if accepted_any { ReceiverReply::Nothing } else { ReceiverReply::RepeatAck(self.applied) })

@@ -22,7 +22,7 @@ fn document(sequence: u64, body: &[u8]) -> NumberedDocument {
     let origin = Origin { store: StoreId::new("S0012").unwrap(), till: TillId(3), sequence, chain: place.chain };
     let document =
         ReceivedDocument { id, type_id: 1, schema: 1, origin, created_ms: 1_790_000_000_000, body: body.to_vec() };
-    NumberedDocument { place, document }
+    NumberedDocument::new(place, document)
 }
 
 fn change(key: &str, version: u64, body: &[u8]) -> DatasetRow {

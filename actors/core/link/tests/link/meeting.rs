@@ -30,7 +30,7 @@ fn documents(last: u64) -> Vec<NumberedDocument> {
             place = place.next(id, &body);
             let origin = Origin { store: store(), till: TillId(1), sequence, chain: place.chain };
             let document = ReceivedDocument { id, type_id: 1, schema: 1, origin, created_ms: 5, body };
-            NumberedDocument { place, document }
+            NumberedDocument::new(place, document)
         })
         .collect()
 }

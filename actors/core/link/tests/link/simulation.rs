@@ -106,7 +106,7 @@ impl World {
         let place = self.last().next(id, &body);
         let origin = Origin { store: StoreId::new("S1").unwrap(), till: TillId(1), sequence, chain: place.chain };
         let document = ReceivedDocument { id, type_id: 1, schema: 1, origin, created_ms: 0, body };
-        self.outbox.push(NumberedDocument { place, document });
+        self.outbox.push(NumberedDocument::new(place, document));
     }
 
     fn connect(&mut self) -> Result<(), LinkIncident> {

@@ -1,0 +1,179 @@
+//! A balance as a row: its figures for queries, its whole state, and the sums of its last day of sales.
+
+use chrono::NaiveDate;
+use db::Executor;
+use db::bulk::{BulkStatement, UpsertSpec};
+use db::lookup::KeyedSelect;
+use domain::money::Money;
+use domain::quantity::Quantity;
+use messages::codec::{from_body, to_body};
+use sea_orm::DbErr;
+
+use super::days::{DaySums, LastSales};
+use super::row_buffer::RowBuffer;
+use crate::rows::{row, unreadable, values};
+use crate::rules::{PositionalBalance, StockBalance, StockMovement, StockValue};
+
+/// Most changes of a balance are just a further sale on the day that it holds.
+const FURTHER_SALE: BulkStatement = BulkStatement::Custom {
+    text: "UPDATE stock_balance SET quantity = quantity + column3, average = average + column4, fifo = fifo + column5, \
+           day_quantity = day_quantity + column3, day_average = day_average + column4, day_fifo = day_fifo + column5, \
+           day_sold = day_sold - column3, day_revenue = column6, idle_since_ms = column7, balance = column8 \
+           FROM ({rows}) AS sale WHERE store = column1 AND item = column2",
+    width: 8,
+};
+const BALANCE: UpsertSpec = UpsertSpec {
+    key: &["store", "item"],
+    replace: &[
+        "quantity",
+        "average",
+        "fifo",
+        "idle_since_ms",
+        "expires",
+        "balance",
+        "sales_day",
+        "day_quantity",
+        "day_average",
+        "day_fifo",
+        "day_sold",
+        "day_revenue",
+    ],
+    ..UpsertSpec::new("stock_balance", &[])
+};
+
+/// A posting goes on from this. Decoded, it would take five times the memory.
+pub(super) struct EncodedBalance {
+    pub(super) body: Vec<u8>,
+    pub(super) last_sales: LastSales,
+}
+
+impl EncodedBalance {
+    pub(super) fn decode(&self) -> Result<StockBalance, DbErr> {
+        from_body(&self.body).map_err(unreadable)
+    }
+}
+
+/// A row has these beside the whole state, for queries.
+#[derive(Clone, Copy)]
+pub(super) struct BalanceColumns {
+    pub(super) quantity: Quantity,
+    pub(super) value: StockValue,
+    expires: Option<NaiveDate>,
+    pub(super) last_sales: LastSales,
+}
+
+impl BalanceColumns {
+    pub(super) fn of(balance: &StockBalance, last_sales: LastSales) -> BalanceColumns {
+        let expires = balance.lots.keys().next().copied();
+        BalanceColumns { quantity: balance.quantity(), value: balance.value(), expires, last_sales }
+    }
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct BalanceChange {
+    pub(super) before: BalanceColumns,
+    pub(super) after: BalanceColumns,
+}
+
+impl BalanceChange {
+    fn quantity(&self) -> Quantity {
+        self.after.quantity - self.before.quantity
+    }
+
+    pub(super) fn value(&self) -> StockValue {
+        self.after.value - self.before.value
+    }
+
+    /// Tells whether [`FURTHER_SALE`] gives the right row. Only a stored row can have had a day.
+    fn is_further_sale(&self) -> bool {
+        let before = self.before.last_sales;
+        let after = self.after.last_sales;
+        before.day.is_some()
+            && after.day == before.day
+            && self.after.expires == self.before.expires
+            && after.sums.quantity == before.sums.quantity + self.quantity()
+            && after.sums.sold == before.sums.sold - self.quantity()
+            && after.sums.value == before.sums.value + self.value()
+    }
+}
+
+/// These rows wait to be written.
+pub(super) struct BalanceWrites {
+    pub(super) further_sales: RowBuffer,
+    pub(super) others: RowBuffer,
+}
+
+impl Default for BalanceWrites {
+    fn default() -> BalanceWrites {
+        BalanceWrites {
+            further_sales: RowBuffer::new(FURTHER_SALE),
+            others: RowBuffer::new(BulkStatement::Upsert(&BALANCE)),
+        }
+    }
+}
+
+impl BalanceWrites {
+    /// Adds the row of a movement's item, and returns what reading it will give.
+    pub(super) fn add(
+        &mut self,
+        movement: &StockMovement,
+        balance: &StockBalance,
+        change: &BalanceChange,
+    ) -> EncodedBalance {
+        let StockMovement { store, item, .. } = movement;
+        let BalanceColumns { quantity, value, expires, last_sales } = change.after;
+        let body = to_body(&PositionalBalance(balance));
+        if change.is_further_sale() {
+            let StockValue { average, fifo } = change.value();
+            self.further_sales.extend(row![
+                store,
+                item,
+                change.quantity().thousandths(),
+                average.minor(),
+                fifo.minor()
+            ]);
+            self.further_sales.extend(row![last_sales.sums.revenue.minor(), balance.idle_since_ms, body.clone()]);
+        } else {
+            self.others.extend(row![store, item, quantity.thousandths(), value.average.minor(), value.fifo.minor()]);
+            self.others.extend(row![balance.idle_since_ms, expires, body.clone(), last_sales.day]);
+            self.others.extend(last_sales.sums.values());
+        }
+        EncodedBalance { body, last_sales }
+    }
+}
+
+db::positional_row! {
+    struct EncodedBalanceRow {
+        balance: Vec<u8>,
+        sales_day: Option<NaiveDate>,
+        day_quantity: i64,
+        day_average: i64,
+        day_fifo: i64,
+        day_sold: i64,
+        day_revenue: i64,
+    }
+}
+
+impl From<EncodedBalanceRow> for EncodedBalance {
+    fn from(row: EncodedBalanceRow) -> EncodedBalance {
+        let sums = DaySums {
+            quantity: Quantity::from_thousandths(row.day_quantity),
+            value: StockValue { average: Money::from_minor(row.day_average), fifo: Money::from_minor(row.day_fifo) },
+            sold: Quantity::from_thousandths(row.day_sold),
+            revenue: Money::from_minor(row.day_revenue),
+        };
+        EncodedBalance { body: row.balance, last_sales: LastSales { day: row.sales_day, sums } }
+    }
+}
+
+/// Reads the balance of each movement's item, if its store has one.
+pub(super) async fn read(
+    db: &dyn Executor,
+    movements: &[&StockMovement],
+) -> Result<Vec<Option<EncodedBalance>>, DbErr> {
+    let filter = "store = $1 AND item = $2";
+    let select = KeyedSelect { columns: EncodedBalanceRow::COLUMNS, from: "stock_balance", filter };
+    let keys = movements.iter().map(|movement| values![&movement.store, &movement.item]).collect();
+    let found = select.fetch_each::<EncodedBalanceRow>(db, keys).await?;
+    Ok(found.into_iter().map(|mut rows| rows.pop().map(EncodedBalance::from)).collect())
+}
