@@ -149,7 +149,7 @@ async fn add_statement(writes: &mut Writes<'_>, spec: BulkStatement<'_>, values:
     let mut values = values.into_iter();
     let mut next = next_full_insert(spec, &mut values);
     while let Some(insert) = next {
-        // Outside the batch a full insert always has the same text, so it is compiled once.
+        // Outside the batch a full insert has one of a few texts, which stay compiled.
         writes.flush().await?;
         // SQLite has a thread of its own, so the next insert is made meanwhile.
         let making = async { next_full_insert(spec, &mut values) };

@@ -36,8 +36,8 @@ const READ_AT_ONCE: u64 = 4_000;
 /// Leaves time to new receipts between steps.
 const PAUSE: Duration = Duration::from_millis(50);
 
-/// Of two processes that fold at once, one has worked in vain. So the owner of the first of the `partitions` does it,
-/// and other owners only if digests pile up or a day is unread.
+/// The task folds in the process that owns the first of the `partitions`, and in one that owns none. Other processes
+/// step in only if digests pile up or a day is unread, because two folds at once waste the work of one.
 pub fn task(
     database: Database,
     interval: Duration,
