@@ -38,9 +38,16 @@ struct DigestRequest {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RepairJob {
     /// Compute the checksums, then call [`DatasetRepair::on_sums`].
-    Sum { dataset: &'static str },
+    Sum { dataset: &'static str, round: u32 },
     /// Replace the buckets, then call [`DatasetRepair::on_repaired`].
     Replace { dataset: &'static str, version: u64, round: u32, buckets: Buckets, rows: Vec<DatasetRow> },
+}
+
+impl RepairJob {
+    fn dataset(&self) -> &'static str {
+        let (RepairJob::Sum { dataset, .. } | RepairJob::Replace { dataset, .. }) = self;
+        dataset
+    }
 }
 
 impl DatasetRepair {
@@ -60,11 +67,12 @@ impl DatasetRepair {
         let Digest { version, round, rows, .. } = *digest;
         self.requests
             .insert(dataset, DigestRequest { version, round, total, rows, repaired, ..DigestRequest::default() });
-        self.queue_sum(dataset);
+        self.jobs.retain(|job| job.dataset() != dataset);
+        self.queue_sum(dataset, round);
     }
 
-    fn queue_sum(&mut self, dataset: &'static str) {
-        let sum = RepairJob::Sum { dataset };
+    fn queue_sum(&mut self, dataset: &'static str, round: u32) {
+        let sum = RepairJob::Sum { dataset, round };
         if !self.jobs.contains(&sum) {
             self.jobs.push_back(sum);
         }
@@ -72,8 +80,14 @@ impl DatasetRepair {
 
     /// Takes the sums of the rows here, `None` if the version changed: then the node above will ask again. Returns the
     /// answer to send.
-    pub fn on_sums(&mut self, dataset: &'static str, sums: Option<Versioned<BucketSums>>) -> Option<Digest> {
-        let request = self.requests.get(dataset)?;
+    pub fn on_sums(
+        &mut self,
+        dataset: &'static str,
+        round: u32,
+        sums: Option<Versioned<BucketSums>>,
+    ) -> Option<Digest> {
+        // A job that was still running when the next round began must not end that round.
+        let request = self.requests.get(dataset).filter(|request| request.round == round)?;
         let Some(Versioned { version, of: sums }) = sums.filter(|sums| sums.version == request.version) else {
             self.requests.remove(dataset);
             return None;
@@ -94,7 +108,7 @@ impl DatasetRepair {
         let answer = Digest {
             dataset: dataset.to_owned(),
             version,
-            round: request.round,
+            round,
             rows: sums.rows(),
             mended: u32::try_from(request.repaired.rows()).unwrap_or(u32::MAX),
             keys: if request.repaired.rows() > 0 { request.repaired.to_string() } else { String::new() },
@@ -129,13 +143,17 @@ impl DatasetRepair {
     /// Record the result of a repair; `None` if the version changed meanwhile.
     pub fn on_repaired(&mut self, dataset: &'static str, round: u32, repaired: Option<RepairSummary>) {
         let Some(request) = self.requests.get_mut(dataset) else { return };
+        if request.round != round {
+            request.repaired.and(repaired.unwrap_or_default());
+            return;
+        }
         let Some(repaired) = repaired else {
             self.requests.remove(dataset);
             return;
         };
-        request.is_stuck = repaired.rows() == 0 && request.round == round;
+        request.is_stuck = repaired.rows() == 0;
         request.repaired.and(repaired);
-        self.queue_sum(dataset);
+        self.queue_sum(dataset, round);
     }
 }
 
@@ -167,8 +185,8 @@ mod tests {
         repair.on_digest(ITEMS, Some(8), &asks(9, 2, above()));
         assert_eq!(repair.next_job(), None, "not level");
         repair.on_digest(ITEMS, Some(9), &asks(9, 2, above()));
-        assert_eq!(repair.next_job(), Some(RepairJob::Sum { dataset: ITEMS }));
-        let differs = repair.on_sums(ITEMS, at(9, [row(1, 4), row(2, 5)])).unwrap();
+        assert_eq!(repair.next_job(), Some(RepairJob::Sum { dataset: ITEMS, round: 1 }));
+        let differs = repair.on_sums(ITEMS, 1, at(9, [row(1, 4), row(2, 5)])).unwrap();
         assert_eq!(differs.sums.len(), 1_024);
         let part = |rows, more| Anew {
             dataset: ITEMS.to_owned(),
@@ -187,11 +205,31 @@ mod tests {
             1,
             Some(RepairSummary { changed: 1, keys: vec!["1".to_owned()], ..RepairSummary::default() }),
         );
-        assert_eq!(repair.next_job(), Some(RepairJob::Sum { dataset: ITEMS }));
-        let same = repair.on_sums(ITEMS, above()).unwrap();
+        assert_eq!(repair.next_job(), Some(RepairJob::Sum { dataset: ITEMS, round: 1 }));
+        let same = repair.on_sums(ITEMS, 1, above()).unwrap();
         assert_eq!((same.sums.len(), same.mended), (1, 1));
         assert_eq!(same.keys, "0 missing, 1 different, 0 too many: 1");
-        assert_eq!(repair.on_sums(ITEMS, above()), None, "it is over");
+        assert_eq!(repair.on_sums(ITEMS, 1, above()), None, "it is over");
+    }
+
+    #[test]
+    fn a_job_that_ends_late_leaves_the_next_round_open() {
+        let late_endings: [fn(&mut DatasetRepair); 3] = [
+            |repair| assert_eq!(repair.on_sums(ITEMS, 1, None), None),
+            |repair| assert_eq!(repair.on_sums(ITEMS, 1, at(9, [])), None),
+            |repair| repair.on_repaired(ITEMS, 1, None),
+        ];
+        for end_late in late_endings {
+            let mut repair = DatasetRepair::default();
+            repair.on_digest(ITEMS, Some(9), &asks(9, 0, at(9, [])));
+            repair.next_job();
+            repair.on_digest(ITEMS, Some(10), &Digest { round: 2, ..asks(10, 0, at(10, [])) });
+            end_late(&mut repair);
+
+            assert_eq!(repair.next_job(), Some(RepairJob::Sum { dataset: ITEMS, round: 2 }));
+            let answer = repair.on_sums(ITEMS, 2, at(10, [row(1, 4)])).expect("the node above waits for it");
+            assert_eq!((answer.round, answer.sums.len()), (2, 1_024));
+        }
     }
 
     #[test]
@@ -199,16 +237,16 @@ mod tests {
         let mut repair = DatasetRepair::default();
         repair.on_digest(ITEMS, Some(9), &asks(9, 1, at(9, [row(1, 9)])));
         repair.next_job();
-        repair.on_sums(ITEMS, at(9, [])).unwrap();
+        repair.on_sums(ITEMS, 1, at(9, [])).unwrap();
         repair.on_repaired(ITEMS, 1, Some(RepairSummary::default()));
-        assert_eq!(repair.on_sums(ITEMS, at(9, [])).unwrap().sums.len(), 1);
+        assert_eq!(repair.on_sums(ITEMS, 1, at(9, [])).unwrap().sums.len(), 1);
         let many = || at(9, (0..500).map(|key| row(key, 9)));
         repair.on_digest(ITEMS, Some(9), &asks(9, 249, at(9, [row(1, 9)])));
-        assert_eq!(repair.on_sums(ITEMS, many()).unwrap().sums.len(), 1, "a shop does not lose its goods");
+        assert_eq!(repair.on_sums(ITEMS, 1, many()).unwrap().sums.len(), 1, "a shop does not lose its goods");
         repair.on_digest(ITEMS, Some(9), &asks(9, 250, at(9, [row(1, 9)])));
-        assert_eq!(repair.on_sums(ITEMS, many()).unwrap().sums.len(), 1_024);
-        repair.on_sums(ITEMS, at(10, []));
+        assert_eq!(repair.on_sums(ITEMS, 1, many()).unwrap().sums.len(), 1_024);
+        repair.on_sums(ITEMS, 1, at(10, []));
         repair.on_repaired(ITEMS, 1, Some(RepairSummary::default()));
-        assert_eq!(repair.on_sums(ITEMS, many()), None, "the version moved");
+        assert_eq!(repair.on_sums(ITEMS, 1, many()), None, "the version moved");
     }
 }

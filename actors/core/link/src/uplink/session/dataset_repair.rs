@@ -14,7 +14,7 @@ use crate::session::dataset_repair::RepairJob;
 
 /// The result of comparing rows.
 pub(super) enum RowComparison {
-    Sums { dataset: &'static str, sums: Option<Versioned<BucketSums>> },
+    Sums { dataset: &'static str, round: u32, sums: Option<Versioned<BucketSums>> },
     Repaired { dataset: &'static str, round: u32, summary: Option<RepairSummary> },
 }
 
@@ -47,8 +47,8 @@ impl UplinkSession<'_> {
         result: Result<RowComparison, DbErr>,
     ) -> Result<(), UplinkError> {
         match result? {
-            RowComparison::Sums { dataset, sums } => {
-                if let Some(answer) = self.repair.on_sums(dataset, sums) {
+            RowComparison::Sums { dataset, round, sums } => {
+                if let Some(answer) = self.repair.on_sums(dataset, round, sums) {
                     connection.send(&Frame::Digest(answer))?;
                 }
             }
@@ -67,7 +67,9 @@ impl UplinkSession<'_> {
 
 async fn run_job(sink: Arc<dyn DatasetSink>, job: RepairJob) -> Result<RowComparison, DbErr> {
     Ok(match job {
-        RepairJob::Sum { dataset } => RowComparison::Sums { dataset, sums: sink.own_digest(dataset).await? },
+        RepairJob::Sum { dataset, round } => {
+            RowComparison::Sums { dataset, round, sums: sink.own_digest(dataset).await? }
+        }
         RepairJob::Replace { dataset, version, round, buckets, rows } => {
             let summary = sink.repair(dataset, version, buckets, rows).await?;
             RowComparison::Repaired { dataset, round, summary }
