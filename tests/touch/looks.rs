@@ -15,6 +15,9 @@ const SIZES: [ScreenSize; 4] = [
     TILL_SIZE,
 ];
 
+/// A tap must not come before the page is drawn in its last size.
+const NEXT_PAINT: &str = "new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))";
+
 struct Inspection {
     tablet: Tablet,
     pages: usize,
@@ -35,6 +38,7 @@ impl Inspection {
                 self.findings.extend(faults.iter().map(|fault| format!("{page} at {size:?}: {fault}")));
             }
         }
+        browser.value(NEXT_PAINT).await;
     }
 }
 

@@ -4,7 +4,7 @@
   const QUIET_MS = 40;
   const ANSWER_MS = 1000;
   const times = { scene: 0, change: 0, tap: 0 };
-  const line = { sent: 0, heard: 0, lastTap: "", socket: undefined };
+  const line = { sent: 0, heard: 0, lastTap: "", socket: undefined, hasPage: false };
   window.tillLine = line;
 
   new MutationObserver((changes) => {
@@ -12,14 +12,18 @@
     if (changes.some((change) => change.attributeName === "data-scene")) times.scene = times.change;
   }).observe(document, { subtree: true, attributes: true, childList: true, characterData: true });
 
+  // The browser goes on aiming touches at the old layout for a moment.
+  window.addEventListener("resize", () => (times.scene = performance.now()));
+
   window.WebSocket = class extends WebSocket {
     constructor(address) {
       super(address);
-      Object.assign(line, { sent: 0, heard: 0, socket: this });
+      Object.assign(line, { sent: 0, heard: 0, socket: this, hasPage: false });
       this.addEventListener("message", (event) => {
         // A heartbeat may overtake the page that answers a tap, so it counts only when no page has come for a while.
         const { heard, html } = JSON.parse(event.data);
         if (html !== undefined || performance.now() - times.tap > ANSWER_MS) line.heard = heard;
+        line.hasPage ||= html !== undefined;
       });
     }
 
@@ -53,6 +57,9 @@
       ? usable.find((it) => it.matches(label))
       : (usable.find((it) => labelOf(it) === label) ?? usable.find((it) => labelOf(it).startsWith(label)));
     if (!button) return `only ${usable.map(labelOf).join(" | ")} on ${document.body.innerText}`;
+    // A page that a long script has kept busy takes the till for silent, and connects again.
+    const isConnected = line.hasPage && line.socket.readyState === WebSocket.OPEN;
+    if (button.dataset.tap && !isConnected) return "the page is connecting";
     const isRepeated = button.dataset.tap === line.lastTap && !line.lastTap.startsWith('{"type"');
     const isNew = now - times.scene < READING_MS || (isRepeated && now - times.tap < READING_MS);
     if (isNew || line.heard < line.sent || now - times.change < QUIET_MS) return "the page is changing";
