@@ -1,7 +1,8 @@
 //! The live overview: today's sales, stores and their links, and what needs attention. One actor polls for all pages.
 //!
 //! It has no persistent state: a restart reads everything again. It refreshes after each commit of the link and every
-//! few seconds. Watchers get the latest view and may skip intermediate ones.
+//! few seconds. Watchers get the latest view and may skip intermediate ones. A large chain is refreshed less often while
+//! no page shows it, because each process of the head office reads all its tills for itself.
 
 pub mod view;
 
@@ -24,7 +25,7 @@ use runtime::reference::ActorRef;
 use runtime::spec::StartError;
 use sea_orm::DbErr;
 use serde::Serialize;
-use tokio::sync::watch;
+use tokio::sync::{Notify, watch};
 
 use crate::days::TillDaySales;
 use crate::tills::{self, TillState};
@@ -36,6 +37,9 @@ const POLL_INTERVAL: Duration = Duration::from_secs(2);
 const PAUSE_MIN: Duration = Duration::from_millis(500);
 /// Limits refreshing to a twentieth of the time, so a chain of thousands of stores is shown a few seconds late.
 const PAUSE_FACTOR: u32 = 20;
+/// A snapshot that no page has shown is kept so much longer for each store.
+const UNSEEN_PAUSE_PER_STORE: Duration = Duration::from_millis(25);
+const UNSEEN_PAUSE_MAX: Duration = Duration::from_secs(30);
 /// All totals are reloaded once in this many refreshes, because a rebuild changes them without any till activity.
 const FULL_RELOAD_EVERY: u64 = 100;
 /// A snapshot is out of date when the next one is this late.
@@ -84,7 +88,7 @@ impl StoreNow {
 }
 
 /// A snapshot of the whole chain.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default)]
 pub struct TradeNow {
     /// The snapshot was taken at this moment.
     pub at_ms: i64,
@@ -96,6 +100,14 @@ pub struct TradeNow {
     pub directory: Arc<Directory>,
     /// It counts the parked documents of each store.
     parked: BTreeMap<String, i64>,
+    /// It is notified when a page shows this snapshot.
+    shown: Arc<Notify>,
+}
+
+impl TradeNow {
+    fn unseen_pause(&self) -> Duration {
+        UNSEEN_PAUSE_MAX.min(UNSEEN_PAUSE_PER_STORE * self.stores.len() as u32)
+    }
 }
 
 /// Returns the links held by other processes of the head office.
@@ -149,12 +161,15 @@ impl Actor for TradeWatch {
     async fn started(&mut self, scope: &Scope<TradeWatch>) -> Result<(), StartError> {
         let me = scope.me::<Look>();
         let mut listener = self.ports.committed.listen();
+        let view = self.ports.view.clone();
         scope.spawn(async move {
             loop {
                 let began = Instant::now();
                 me.ask(Look).await.ok();
                 tokio::time::sleep((began.elapsed() * PAUSE_FACTOR).max(PAUSE_MIN)).await;
                 tokio::time::timeout(POLL_INTERVAL, listener.notified()).await.ok();
+                let now = view.borrow().clone();
+                tokio::time::timeout(now.unseen_pause(), now.shown.notified()).await.ok();
             }
         });
         Ok(())
@@ -193,8 +208,8 @@ impl Handle<Look> for TradeWatch {
         match read_snapshot(&self.ports, &mut self.today, links).await {
             Ok(now) => {
                 self.last_error = None;
-                let valid_until_ms =
-                    (self.ports.clock.now() + began.elapsed() * PAUSE_FACTOR + GRACE).timestamp_millis();
+                let valid_for = began.elapsed() * PAUSE_FACTOR + now.unseen_pause() + GRACE;
+                let valid_until_ms = (self.ports.clock.now() + valid_for).timestamp_millis();
                 self.ports.view.send_replace(Arc::new(TradeNow { valid_until_ms, ..now }));
             }
             Err(error) => {
@@ -246,5 +261,6 @@ async fn read_snapshot(
         valid_until_ms: 0,
         stores: stores.into_iter().map(|(code, store)| StoreNow { code, ..store }).collect(),
         parked: parked::count_by_store(reader).await?,
+        shown: Arc::default(),
     })
 }

@@ -62,7 +62,9 @@ pub struct ChainView<'a> {
 }
 
 impl TradeNow {
+    /// The next snapshot then comes as soon as it may.
     pub fn view(&self, allowed: &StoreScope, now_ms: i64) -> ChainView<'_> {
+        self.shown.notify_one();
         let stale_ms = (now_ms > self.valid_until_ms).then_some(self.at_ms);
         let stores = self.stores.iter().filter(|store| allowed.has(&store.code));
         ChainView {
