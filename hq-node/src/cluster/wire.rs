@@ -3,7 +3,7 @@
 use async_nats::HeaderMap;
 use db::partitions::PartitionShare;
 use link::apply::{Peer, PeerRole};
-use link::chain::{ChainHash, ChainPosition};
+use link::chain::{BodyHash, ChainHash, ChainPosition};
 use link::document::{DOCUMENTS, ENVELOPE_BYTES_MAX, NumberedDocument};
 use link::frame::{Data, Frame, FrameError};
 use link::inbox::{CommittedBatch, TakeError};
@@ -53,6 +53,9 @@ struct ManifestEntry {
     number: u64,
     chain_before: Option<ChainHash>,
     documents: usize,
+    /// The gateway has hashed the bodies, and the frame's checksum guards them from there on.
+    #[serde(default)]
+    body_hashes: Vec<Option<BodyHash>>,
 }
 
 /// One message of the stream. It has at least one offer.
@@ -79,7 +82,15 @@ impl OfferMessage {
         let mut data = Data { channel: DOCUMENTS, documents: Vec::new() };
         for StoreOffer { peer: Peer { name, role }, number, before, documents } in self.offers {
             let chain_before = before.map(|place| place.chain);
-            manifest.push(ManifestEntry { peer: name, role, number, chain_before, documents: documents.len() });
+            let body_hashes = documents.iter().map(|numbered| numbered.body_hash).collect();
+            manifest.push(ManifestEntry {
+                peer: name,
+                role,
+                number,
+                chain_before,
+                documents: documents.len(),
+                body_hashes,
+            });
             data.documents.extend(documents);
         }
         let frame = Frame::Data(data).encode()?;
@@ -114,7 +125,10 @@ fn read_bundle(payload: &[u8]) -> Option<Vec<StoreOffer>> {
     let mut all = read_documents(frame)?.into_iter();
     let mut offers = Vec::new();
     for entry in from_body::<Vec<ManifestEntry>>(manifest).ok()? {
-        let documents = Vec::from_iter(all.by_ref().take(entry.documents));
+        let mut documents = Vec::from_iter(all.by_ref().take(entry.documents));
+        for (numbered, body_hash) in documents.iter_mut().zip(entry.body_hashes) {
+            numbered.body_hash = body_hash;
+        }
         let sequence = documents.first()?.place.sequence.checked_sub(1)?;
         let before = entry.chain_before.map(|chain| ChainPosition { sequence, chain });
         offers.push(StoreOffer {

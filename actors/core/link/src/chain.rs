@@ -6,6 +6,7 @@
 
 use ring::digest::{Context, SHA256, digest};
 use sea_orm::DbErr;
+use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 pub type ChainHash = [u8; 16];
@@ -14,7 +15,7 @@ pub type ChainHash = [u8; 16];
 pub const START: ChainHash = [0; 16];
 
 /// The SHA-256 of a document's body. A document is in two chains, its till's and its link's, and both take this.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BodyHash([u8; 32]);
 
 impl BodyHash {

@@ -45,7 +45,7 @@ pub struct ReceivedDocument {
 pub struct NumberedDocument {
     pub place: ChainPosition,
     pub document: ReceivedDocument,
-    /// The session that has checked the link's chain leaves this for the check of the till's. It is never sent.
+    /// The session that has checked the link's chain leaves this for the check of the till's. No frame has it.
     pub body_hash: Option<BodyHash>,
 }
 
