@@ -12,6 +12,8 @@ use crate::settings::Webhook;
 const BATCH: &str = "batch";
 /// Web servers commonly refuse twice as much. Only a single event may exceed it.
 const BATCH_BYTES_MAX: usize = 500_000;
+/// An event's id, type and time take less than this.
+const WRAPPING_BYTES: usize = 200;
 
 /// A webhook is called to tell about such an event.
 pub(crate) struct WebhookEvent<'a> {
@@ -39,8 +41,11 @@ impl<'a, Data: Serialize> WebhookBody<'a, Data> {
         WebhookBody { id: None, kind, timestamp: at.to_rfc3339_opts(SecondsFormat::Millis, true), data }
     }
 
-    fn to_bytes(&self) -> Vec<u8> {
-        serde_json::to_vec(self).expect("it has only texts and finished JSON")
+    /// A body that outgrows `capacity` is copied each time it doubles.
+    fn to_bytes(&self, capacity: usize) -> Vec<u8> {
+        let mut bytes = Vec::with_capacity(capacity);
+        serde_json::to_writer(&mut bytes, self).expect("it has only texts and finished JSON");
+        bytes
     }
 }
 
@@ -62,6 +67,10 @@ impl<'a> WebhookEvent<'a> {
         Uuid::new_v5(&self.cause, format!("{} {}", hook.name, self.kind).as_bytes()).simple().to_string()
     }
 
+    fn size(&self) -> usize {
+        self.data.get().len() + WRAPPING_BYTES
+    }
+
     fn body(&self) -> WebhookBody<'_, &RawValue> {
         WebhookBody::new(self.kind, self.at_ms, &self.data)
     }
@@ -73,7 +82,7 @@ impl<'a> WebhookEvent<'a> {
     }
 
     pub(crate) fn call(&self, hook: &Webhook) -> Delivery {
-        Delivery::to_webhook(hook, self.id(hook), self.kind.to_owned(), self.body().to_bytes())
+        Delivery::to_webhook(hook, self.id(hook), self.kind.to_owned(), self.body().to_bytes(self.size()))
     }
 }
 
@@ -84,25 +93,23 @@ pub(crate) struct CountedCall {
     pub(crate) event_count: usize,
 }
 
-/// Makes as few calls as the webhook allows. The events of each kind keep their order.
-pub(crate) fn into_calls(mut events: Vec<WebhookEvent<'_>>, hook: &Webhook) -> Vec<CountedCall> {
-    let takes_batches = hook.events_per_call > 1;
-    if takes_batches {
-        events.sort_by_key(|event| event.kind);
-    }
-
+/// Makes as few calls as the webhook allows, if the events of a kind come together.
+pub(crate) fn into_calls<'a>(events: impl Iterator<Item = WebhookEvent<'a>>, hook: &Webhook) -> Vec<CountedCall> {
+    let mut events = events.peekable();
     let mut calls = Vec::new();
-    let mut rest = &events[..];
-    while let Some(first) = rest.first() {
-        let mut bytes = 0;
-        let fitting = rest.iter().take(hook.events_per_call as usize).take_while(|event| {
-            bytes += event.data.get().len();
-            event.kind == first.kind && bytes <= BATCH_BYTES_MAX
-        });
-        let event_count = fitting.count().max(1);
-        let delivery = if takes_batches { batch_call(&rest[..event_count], hook) } else { first.call(hook) };
-        calls.push(CountedCall { delivery, kind: first.kind.to_owned(), event_count });
-        rest = &rest[event_count..];
+    while let Some(first) = events.next() {
+        let kind = first.kind;
+        let mut bytes = first.data.get().len();
+        let mut taken = vec![first];
+        while taken.len() < hook.events_per_call as usize
+            && let Some(next) =
+                events.next_if(|next| next.kind == kind && bytes + next.data.get().len() <= BATCH_BYTES_MAX)
+        {
+            bytes += next.data.get().len();
+            taken.push(next);
+        }
+        let delivery = if hook.events_per_call > 1 { batch_call(&taken, hook) } else { taken[0].call(hook) };
+        calls.push(CountedCall { delivery, kind: kind.to_owned(), event_count: taken.len() });
     }
     calls
 }
@@ -113,5 +120,6 @@ fn batch_call(events: &[WebhookEvent<'_>], hook: &Webhook) -> Delivery {
     let event_ids: String = bodies.iter().filter_map(|body| body.id.as_deref()).collect();
     let id = Uuid::new_v5(&Uuid::NAMESPACE_OID, event_ids.as_bytes()).simple().to_string();
     let subject = counted_subject(events[0].kind, events.len());
-    Delivery::to_webhook(hook, id, subject, WebhookBody::new(BATCH, events[0].at_ms, bodies).to_bytes())
+    let body = WebhookBody::new(BATCH, events[0].at_ms, bodies).to_bytes(events.iter().map(WebhookEvent::size).sum());
+    Delivery::to_webhook(hook, id, subject, body)
 }

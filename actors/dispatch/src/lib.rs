@@ -16,6 +16,7 @@ mod outbox;
 mod pack_sender;
 mod packs;
 mod pages;
+mod recent_packs;
 mod roster;
 pub mod saved;
 mod sender;
@@ -87,6 +88,7 @@ pub fn register(
     let senders = roster::SenderFactory {
         database: context.database.clone(),
         partitions: context.partitions.clone(),
+        recent: outbox.recent.clone(),
         sends_deliveries: works,
     };
     let node = context.tree.node();
@@ -94,6 +96,7 @@ pub fn register(
     let followed = outbox.clone();
     let roster = roster::SenderRoster::new(senders.clone());
     tree.child(PeriodicTask::spec("dispatch/roster", Duration::ZERO, ROSTER_INTERVAL, async move || {
+        followed.recent.forget_old();
         let stored = followed.channels.reload().await?;
         match node.get() {
             Some(node) => roster.follow(node, stored).await,

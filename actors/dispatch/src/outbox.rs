@@ -25,6 +25,7 @@ use crate::book::ChannelBook;
 use crate::channel::{DeliveryChannel, MAIL, with_ascii_domain};
 use crate::events::{WebhookEvent, counted_subject};
 use crate::packs::{self, EventOfStore, PackQueue, PackedData, PackedEvent};
+use crate::recent_packs::RecentPacks;
 use crate::sender::FAILED;
 use crate::settings::{AlarmRecipient, Webhook};
 use crate::{TEXTS, now_ms};
@@ -47,6 +48,7 @@ const ALARMS_LISTED_MAX: usize = 200;
 pub struct DeliveryQueue {
     pub(crate) database: Database,
     pub(crate) channels: Arc<ChannelBook>,
+    pub(crate) recent: Arc<RecentPacks>,
 }
 
 /// An alarm that began or ended.
@@ -152,6 +154,7 @@ impl DeliveryQueue {
         DeliveryQueue {
             database: context.database.clone(),
             channels: Arc::new(ChannelBook::new(context.database.clone(), of_file)),
+            recent: Arc::default(),
         }
     }
 
@@ -278,8 +281,9 @@ impl DeliveryQueue {
         let events = Vec::from_iter(changes.iter().map(store_and_data).map(|(store, data)| EventOfStore {
             store,
             event: PackedEvent { cause: Uuid::now_v7(), data: PackedData::Json(data.to_string()) },
+            document: None,
         }));
-        packs::queue(transaction, &settings.webhooks, kind, &events).await
+        packs::queue(transaction, &settings.webhooks, kind, &events, &self.recent).await
     }
 
     pub fn alarms(&self, alarms: &[AlarmNotification]) -> Vec<RawSql> {

@@ -22,6 +22,7 @@ use crate::channel::{CALLS_AT_ONCE, DeliveryError, RetryAdvice, WebhookCaller};
 use crate::events::{CountedCall, counted_subject, into_calls};
 use crate::outbox::Delivery;
 use crate::packs::{PackQueue, unpack};
+use crate::recent_packs::RecentPacks;
 use crate::sender::{self, ReceiverState};
 
 /// Rounds stay this small while the receiver fails, so that its backlog waits in packs and not as finished calls.
@@ -37,6 +38,7 @@ pub(crate) struct PackSender {
     caller: Arc<WebhookCaller>,
     database: Database,
     partitions: watch::Receiver<PartitionShare>,
+    recent: Arc<RecentPacks>,
     round_events: Cell<i64>,
     /// Calls have a thread of their own from the first one on, so that they and the ingest never wait for each other.
     thread: OnceCell<Arbiter>,
@@ -59,8 +61,16 @@ impl PackSender {
         caller: Arc<WebhookCaller>,
         database: Database,
         partitions: watch::Receiver<PartitionShare>,
+        recent: Arc<RecentPacks>,
     ) -> PackSender {
-        PackSender { caller, database, partitions, round_events: Cell::new(ROUND_EVENTS_MIN), thread: OnceCell::new() }
+        PackSender {
+            caller,
+            database,
+            partitions,
+            recent,
+            round_events: Cell::new(ROUND_EVENTS_MIN),
+            thread: OnceCell::new(),
+        }
     }
 
     /// Goes on until it has caught up, or nothing of a round got through.
@@ -113,13 +123,17 @@ impl PackSender {
 
     async fn call_on_thread(
         &self,
-        packs: Vec<webhook_pack::Model>,
+        mut packs: Vec<webhook_pack::Model>,
         receiver: ReceiverState,
     ) -> anyhow::Result<Vec<AttemptedCall>> {
         let caller = self.caller.clone();
+        let recent = self.recent.clone();
+        if caller.hook.events_per_call > 1 {
+            packs.sort_by(|one, other| one.kind.cmp(&other.kind));
+        }
         let (mut answer, answered) = oneshot::channel();
         self.thread.get_or_init(Arbiter::new).spawn(async move {
-            let calls = into_calls(packs.iter().flat_map(unpack).collect(), &caller.hook);
+            let calls = into_calls(packs.iter().flat_map(|pack| unpack(pack, &recent)), &caller.hook);
             tokio::select! {
                 attempted = attempt_all(&caller, calls, receiver) => drop(answer.send(attempted)),
                 // The actor was stopped.

@@ -4,13 +4,16 @@
 
 use std::collections::BTreeSet;
 
+use bytes::Bytes;
 use data_encoding::BASE64;
 use db::bulk::{self, UpsertSpec};
 use db::database::Database;
 use db::lease::FenceError;
 use db::partitions::{PartitionShare, partition_of};
 use db::{Executor, QueryExt, SelectExt};
+use link::incoming::IncomingDocument;
 use messages::codec::{decode, to_body};
+use messages::v1::document::Document;
 use messages::v1::receipt::Receipt;
 use migrations::dispatch::webhook_pack::{Column, Entity, Model};
 use sea_orm::sea_query::Expr;
@@ -23,6 +26,7 @@ use uuid::Uuid;
 
 use crate::events::{WebhookEvent, event_data};
 use crate::now_ms;
+use crate::recent_packs::RecentPacks;
 use crate::sender::CLAIM_MS;
 use crate::settings::Webhook;
 
@@ -43,18 +47,21 @@ pub(crate) struct PackedEvent {
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum PackedData {
-    /// This is the compressed body in Base64. Copying it costs less than finding it again among the ledger's months.
+    /// This is the compressed body. Copying it costs less than finding it again among the ledger's months.
+    StoredReceipt(Bytes),
+    /// A pack from before an upgrade may have that body in Base64.
     Receipt(String),
     Json(String),
 }
 
 impl PackedData {
-    pub(crate) fn of_receipt(stored_body: &[u8]) -> PackedData {
-        PackedData::Receipt(BASE64.encode(stored_body))
-    }
-
-    fn to_json(&self) -> anyhow::Result<Box<RawValue>> {
+    /// `document` is the one from which this was made, if it is still in memory.
+    fn to_json(&self, document: Option<&IncomingDocument>) -> anyhow::Result<Box<RawValue>> {
+        if let Some(Ok(Document::ReceiptClosed(receipt))) = document.map(IncomingDocument::decoded) {
+            return Ok(event_data(&**receipt));
+        }
         Ok(match self {
+            PackedData::StoredReceipt(body) => event_data(&Receipt::from_stored(body)?),
             PackedData::Receipt(text) => event_data(&Receipt::from_stored(&BASE64.decode(text.as_bytes())?)?),
             PackedData::Json(text) => serde_json::from_str(text)?,
         })
@@ -62,15 +69,16 @@ impl PackedData {
 }
 
 /// A damaged pack or event is logged and left out, so that it holds up no others.
-pub(crate) fn unpack(pack: &Model) -> Vec<WebhookEvent<'_>> {
+pub(crate) fn unpack<'a>(pack: &'a Model, recent: &RecentPacks) -> Vec<WebhookEvent<'a>> {
     let Model { channel, kind, at_ms, .. } = pack;
     let packed: Vec<PackedEvent> = decode(&pack.events).unwrap_or_else(|error| {
         tracing::error!(channel, %error, "damaged events are not sent");
         Vec::new()
     });
+    let mut documents = recent.take(&pack.id).into_iter();
     let mut events = Vec::new();
     for PackedEvent { cause, data } in packed {
-        match data.to_json() {
+        match data.to_json(documents.next().as_ref()) {
             Ok(data) => events.push(WebhookEvent { kind, cause, at_ms: *at_ms, data }),
             Err(error) => tracing::error!(channel, %cause, %error, "a damaged event is not sent"),
         }
@@ -81,6 +89,7 @@ pub(crate) fn unpack(pack: &Model) -> Vec<WebhookEvent<'_>> {
 pub(crate) struct EventOfStore<'a> {
     pub(crate) store: &'a str,
     pub(crate) event: PackedEvent,
+    pub(crate) document: Option<&'a IncomingDocument>,
 }
 
 /// Queues the events for each webhook that wants them.
@@ -89,13 +98,18 @@ pub(crate) async fn queue(
     hooks: &[Webhook],
     kind: &str,
     events: &[EventOfStore<'_>],
+    recent: &RecentPacks,
 ) -> Result<(), DbErr> {
     let mut values = Vec::new();
     for hook in hooks.iter().filter(|hook| hook.wants(kind)) {
         let wanted = Vec::from_iter(events.iter().filter(|event| hook.stores.has(event.store)));
         for pack in wanted.chunks(PACK_EVENTS_MAX) {
+            let id = Uuid::now_v7().simple().to_string();
+            if let Some(documents) = pack.iter().map(|of_store| of_store.document.cloned()).collect() {
+                recent.add(&id, documents);
+            }
             values.extend([
-                Value::from(Uuid::now_v7().simple().to_string()),
+                Value::from(id),
                 hook.channel().into(),
                 i64::from(partition_of(pack[0].store)).into(),
                 now_ms().into(),

@@ -14,6 +14,7 @@ use tokio::sync::watch;
 use crate::book::ChannelsById;
 use crate::channel::{DeliveryChannel, WebhookCaller};
 use crate::pack_sender::PackSender;
+use crate::recent_packs::RecentPacks;
 use crate::{POLL_INTERVAL, sender};
 
 fn sender_path(channel: &str) -> String {
@@ -29,6 +30,7 @@ fn pack_sender_path(channel: &str) -> String {
 pub(crate) struct SenderFactory {
     pub(crate) database: Database,
     pub(crate) partitions: watch::Receiver<PartitionShare>,
+    pub(crate) recent: Arc<RecentPacks>,
     /// Every process sends the packs of its partitions, but only some send mail and single calls.
     pub(crate) sends_deliveries: bool,
 }
@@ -42,7 +44,7 @@ impl SenderFactory {
 
     fn pack_sender(self, caller: Arc<WebhookCaller>) -> ChildSpec<PeriodicTask> {
         let path = pack_sender_path(&caller.hook.channel());
-        let sender = PackSender::new(caller, self.database, self.partitions);
+        let sender = PackSender::new(caller, self.database, self.partitions, self.recent);
         PeriodicTask::spec(&path, Duration::ZERO, POLL_INTERVAL, async move || sender.send_waiting().await)
     }
 

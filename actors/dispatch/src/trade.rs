@@ -40,7 +40,7 @@ impl Apply for WebhookApply {
             for (kind, type_id) in [(RECEIPT, RECEIPT_CLOSED), (SHIFT, SHIFT_CLOSED)] {
                 if settings.wants(kind) {
                     let events = applied_events(batch, &outcomes, type_id);
-                    packs::queue(transaction, &settings.webhooks, kind, &events).await?;
+                    packs::queue(transaction, &settings.webhooks, kind, &events, &self.outbox.recent).await?;
                 }
             }
             Ok(outcomes)
@@ -55,13 +55,14 @@ fn applied_events<'a>(batch: &'a [IncomingDocument], outcomes: &[ApplyOutcome], 
             continue;
         }
         let data = match received.decoded() {
-            Ok(Document::ReceiptClosed(_)) => PackedData::of_receipt(received.stored_body()),
+            Ok(Document::ReceiptClosed(_)) => PackedData::StoredReceipt(received.stored_body().to_vec().into()),
             Ok(Document::ShiftClosed(shift)) => PackedData::Json(event_data(shift).to_string()),
             _ => continue,
         };
         events.push(EventOfStore {
             store: received.origin.store.as_str(),
             event: PackedEvent { cause: received.id, data },
+            document: Some(received),
         });
     }
     events

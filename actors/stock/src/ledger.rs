@@ -5,7 +5,6 @@ mod balance_rows;
 pub(crate) mod days;
 pub(crate) mod returns;
 pub(crate) mod revisions;
-mod row_buffer;
 mod stored;
 pub(crate) mod transit;
 mod writes;

@@ -99,12 +99,12 @@ impl Stock {
         Ok(())
     }
 
-    /// Compares the cursors of the next [`SWEEP_STORES`] stores with their tills.
-    async fn sweep(&self, share: &PartitionShare, after: &str) -> Result<SweptStores, DbErr> {
+    /// Compares the cursors of the next [`SWEEP_STORES`] stores with their tills, where `is_wanted` says so.
+    async fn sweep(&self, after: &str, is_wanted: impl Fn(&str) -> bool) -> Result<SweptStores, DbErr> {
         let reader = &self.database.reader;
         let mut stores = cursors::kept_stores_after(reader, after, SWEEP_STORES).await?;
         let last_store = stores.get(SWEEP_STORES - 1).map(|kept| kept.store.clone());
-        stores.retain(|kept| share.has(&kept.store));
+        stores.retain(|kept| is_wanted(&kept.store));
 
         let mut waiting = Vec::new();
         for (store, tills) in cursors::of_stores(reader, &stores).await? {
@@ -117,7 +117,7 @@ impl Stock {
         let mut waiting = Vec::new();
         let mut last_store = Some(String::new());
         while let Some(after) = last_store {
-            let swept = self.sweep(share, &after).await?;
+            let swept = self.sweep(&after, |store| share.has(store)).await?;
             waiting.extend(swept.waiting);
             last_store = swept.last_store;
         }

@@ -10,8 +10,8 @@ mod writer;
 
 use std::cell::RefCell;
 
-use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 
 pub use crate::reader::DecodeError;
 use crate::reader::TokenReader;
@@ -54,6 +54,12 @@ pub fn from_body<T: DeserializeOwned>(body: &[u8]) -> Result<T, BodyError> {
 
 /// Reads MessagePack of any size, so it is for bytes that this node has written. Fields may be given by name or by
 /// position. Bytes after the value are ignored.
-pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, DecodeError> {
+pub fn decode<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<T, DecodeError> {
     T::deserialize(&mut TokenReader::new(bytes))
+}
+
+/// Like [`decode`], for `count` values that follow one another without a list around them.
+pub fn decode_each<'a, T: Deserialize<'a>>(bytes: &'a [u8], count: usize) -> Result<Vec<T>, DecodeError> {
+    let mut reader = TokenReader::new(bytes);
+    (0..count).map(|_| T::deserialize(&mut reader)).collect()
 }

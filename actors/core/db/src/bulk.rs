@@ -2,6 +2,7 @@
 //! the number of rows and stays planned.
 
 pub(crate) mod arrays;
+mod row_buffer;
 
 use std::fmt::Write as _;
 use std::vec;
@@ -12,6 +13,7 @@ use sea_orm::{ConnectionTrait, DatabaseTransaction, DbBackend, DbErr, Value};
 use crate::writes::Writes;
 use crate::{QueryExt, RawSql};
 use arrays::BoundRows;
+pub use row_buffer::RowBuffer;
 
 /// SQLite's limit on bound values per statement (PostgreSQL allows 65,535).
 pub const VARIABLES_MAX: usize = 32_766;
@@ -123,8 +125,8 @@ pub async fn write(transaction: &DatabaseTransaction, spec: &UpsertSpec, values:
     execute(transaction, BulkStatement::Upsert(spec), values).await
 }
 
-/// Like [`write`], for any statement. It may run several times, each for a part of the rows.
-pub async fn execute(
+/// The statement may run several times, each for a part of the rows.
+async fn execute(
     transaction: &DatabaseTransaction,
     statement: BulkStatement<'_>,
     values: Vec<Value>,

@@ -1,12 +1,11 @@
 //! What the index needs of a receipt. The ledger notes it while it has the receipt decoded anyway.
 
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use chrono::NaiveDate;
 use db::bulk::{self, UpsertSpec};
 use db::writes::Writes;
-use messages::codec::decode;
+use messages::codec::decode_each;
 use messages::codec::stored::compress;
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use sea_orm::{DbErr, Value};
@@ -25,8 +24,8 @@ const RECEIPT_DIGEST: UpsertSpec =
 
 #[derive(Serialize, Deserialize)]
 pub(crate) struct DigestLine<'a> {
-    pub(crate) code: Cow<'a, str>,
-    pub(crate) name: Cow<'a, str>,
+    pub(crate) code: &'a str,
+    pub(crate) name: &'a str,
     /// It is `None` for a line that counts in no sum.
     pub(crate) amount: Option<i64>,
     pub(crate) vat: i64,
@@ -37,6 +36,7 @@ pub(crate) struct ReceiptDigest<'a> {
     pub(crate) pointer: ReceiptPointer,
     pub(crate) is_closed: bool,
     pub(crate) is_return: bool,
+    #[serde(borrow)]
     pub(crate) terms: Vec<IndexTerm<'a>>,
     pub(crate) lines: Vec<DigestLine<'a>>,
 }
@@ -45,8 +45,8 @@ impl<'a> ReceiptDigest<'a> {
     fn of(receipt: &'a Receipt, kind: StoredReceiptKind) -> ReceiptDigest<'a> {
         let is_revenue = kind.is_closed() && !receipt.moves_deposit() && !receipt.pays_debt();
         let digest_line = |line: &'a ReceiptLine| DigestLine {
-            code: line.code.0.as_str().into(),
-            name: line.name.as_str().into(),
+            code: &line.code.0,
+            name: &line.name,
             amount: (is_revenue && !line.voided).then_some(line.amount.minor()),
             vat: line.vat.minor(),
         };
@@ -61,7 +61,7 @@ impl<'a> ReceiptDigest<'a> {
 
     pub(crate) fn meets(&self, clause: &SearchClause) -> bool {
         match clause.field {
-            IndexField::Item => self.lines.iter().any(|line| clause.accepts_line(&line.code, &line.name)),
+            IndexField::Item => self.lines.iter().any(|line| clause.accepts_line(line.code, line.name)),
             field => self.terms.iter().any(|term| term.field == field as usize && clause.accepts(&term.text)),
         }
     }
@@ -82,11 +82,8 @@ impl DigestRun {
         self.size.bytes = self.plain.len() as i64;
     }
 
-    pub(crate) fn digests(&self) -> Result<Vec<ReceiptDigest<'static>>, IndexError> {
-        let mut list = Vec::new();
-        rmp::encode::write_array_len(&mut list, self.size.receipts as u32).expect("writing to memory cannot fail");
-        list.extend_from_slice(&self.plain);
-        Ok(decode(&list)?)
+    pub(crate) fn digests(&self) -> Result<Vec<ReceiptDigest<'_>>, IndexError> {
+        Ok(decode_each(&self.plain, self.size.receipts as usize)?)
     }
 }
 

@@ -54,14 +54,14 @@ impl ItemTally {
             } else {
                 TalliedSums { lines: 1, sales: amount, returns: 0, vat: line.vat }
             };
-            self.add(&line.code, Some(&line.name), sums);
+            self.add(line.code, Some(line.name), sums);
         }
     }
 
     /// Adds a segment's [`SegmentPart::ItemSales`].
     pub(crate) fn add_part(&mut self, plain: &[u8]) -> Result<(), IndexError> {
-        for (code, item) in decode::<Vec<(String, TalliedItem)>>(plain)? {
-            self.add(&code, item.name.as_deref(), item.sums);
+        for (code, item) in decode::<Vec<(&str, TalliedItem)>>(plain)? {
+            self.add(code, item.name.as_deref(), item.sums);
         }
         Ok(())
     }

@@ -9,7 +9,7 @@ use messages::codec::decode;
 use sea_orm::{DatabaseConnection, DatabaseTransaction, DbErr};
 use trade::search::ReceiptPointer;
 
-use crate::segment::{BLOCK_ENTRIES, BlockSpan, Postings, SegmentPart};
+use crate::segment::{BLOCK_ENTRIES, BlockSpan, PackedPostings, SegmentPart};
 use crate::storage::{CoveredDay, IndexError, PartKey, SegmentHead, read_parts, unless_damaged};
 use crate::terms::{IndexField, SearchClause};
 
@@ -181,7 +181,7 @@ impl DaySearch<'_> {
 
         let mut wanted = Vec::new();
         for (segment_index, segment) in segments.iter_mut().enumerate() {
-            let terms: Vec<String> = decode(&dictionaries[segment_index])?;
+            let terms: Vec<&str> = decode(&dictionaries[segment_index])?;
             let accepted = Vec::from_iter(terms.iter().map(|term| clause.accepts(term)));
             let selected_count = segment.selected.iter().filter(|is_selected| **is_selected).count();
             // A word may be in most names. A few receipts are then quicker to read than its postings.
@@ -198,11 +198,11 @@ impl DaySearch<'_> {
         let blocks = self.read(wanted.iter().map(|terms| terms.key).collect()).await?;
         for (AcceptedTerms { segment_index, accepted, .. }, block) in wanted.into_iter().zip(blocks) {
             let selected = &mut segments[segment_index].selected;
-            let lists: Vec<Postings> = decode(&block)?;
-            let lists =
-                lists.into_iter().zip(accepted).filter_map(|(postings, is_accepted)| is_accepted.then_some(postings));
-            for position in lists.flatten() {
-                selected[position as usize] = before[segment_index][position as usize];
+            let lists: Vec<PackedPostings<'_>> = decode(&block)?;
+            for (postings, _) in lists.iter().zip(accepted).filter(|(_, is_accepted)| *is_accepted) {
+                for position in postings.unpack()? {
+                    selected[position as usize] = before[segment_index][position as usize];
+                }
             }
         }
         Ok(())

@@ -5,6 +5,7 @@
 
 use std::cmp::Reverse;
 
+use bytes::Bytes;
 use hashbrown::HashMap;
 use messages::codec::decode;
 use messages::codec::stored::{compress, decompress};
@@ -70,6 +71,33 @@ impl BlockSpan {
 
 pub(crate) type Postings = Vec<u32>;
 
+/// A stored list is a string of bytes, so that a search can step over it. It holds the gaps between the positions.
+#[derive(Deserialize)]
+pub(crate) struct PackedPostings<'a>(&'a [u8]);
+
+impl PackedPostings<'_> {
+    fn pack(mut postings: Postings) -> Bytes {
+        postings.sort();
+        let mut last = 0;
+        for position in &mut postings {
+            *position -= std::mem::replace(&mut last, *position);
+        }
+        let mut packed = Vec::new();
+        append(&mut packed, &postings);
+        packed.into()
+    }
+
+    pub(crate) fn unpack(&self) -> Result<Postings, IndexError> {
+        let mut postings: Postings = decode(self.0)?;
+        let mut last = 0;
+        for gap in &mut postings {
+            last += *gap;
+            *gap = last;
+        }
+        Ok(postings)
+    }
+}
+
 pub(crate) struct BuiltSegment {
     pub(crate) span: BlockSpan,
     pub(crate) parts: Vec<StoredPart>,
@@ -95,7 +123,7 @@ impl SegmentBuilder {
                 self.fields[term.field].entry_ref(&*term.text).or_default().push(position);
             }
             for line in &digest.lines {
-                items.entry((&line.code, &line.name)).or_default().push(position);
+                items.entry((line.code, line.name)).or_default().push(position);
             }
         }
         for ((code, name), postings) in items {
@@ -117,14 +145,15 @@ impl SegmentBuilder {
         }
         for (field, by_term) in self.fields.iter_mut().enumerate() {
             let dictionary = read(SegmentPart::Dictionary { field })?;
-            let terms: Vec<String> = decode(&dictionary)?;
+            let terms: Vec<&str> = decode(&dictionary)?;
             for (block, terms) in terms.chunks(BLOCK_ENTRIES).enumerate() {
-                let lists: Vec<Postings> = decode(&read(SegmentPart::Postings { field, block })?)?;
+                let plain = read(SegmentPart::Postings { field, block })?;
+                let lists: Vec<PackedPostings<'_>> = decode(&plain)?;
                 for (term, postings) in terms.iter().zip(lists) {
                     by_term
-                        .entry_ref(term.as_str())
+                        .entry_ref(*term)
                         .or_default()
-                        .extend(postings.iter().map(|position| offset + position));
+                        .extend(postings.unpack()?.iter().map(|position| offset + position));
                 }
             }
         }
@@ -156,6 +185,7 @@ impl SegmentBuilder {
                 *position = final_positions[*position as usize];
             }
             parts.push(SegmentPart::Dictionary { field }.holding(&terms));
+            let lists = Vec::from_iter(lists.into_iter().map(PackedPostings::pack));
             let blocks = lists.chunks(BLOCK_ENTRIES).enumerate();
             parts.extend(blocks.map(|(block, lists)| SegmentPart::Postings { field, block }.holding(&lists)));
         }

@@ -41,6 +41,7 @@ pub(crate) const FIELD_COUNT: usize = IndexField::Item as usize + 1;
 #[derive(Serialize, Deserialize)]
 pub(crate) struct IndexTerm<'a> {
     pub(crate) field: usize,
+    #[serde(borrow)]
     pub(crate) text: Cow<'a, str>,
 }
 

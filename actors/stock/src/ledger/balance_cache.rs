@@ -5,21 +5,23 @@
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use compact_str::CompactString;
 use hashbrown::HashMap;
 
 use super::balance_rows::EncodedBalance;
 use super::revisions::StoreVersion;
 
-/// This is room for about a million ordinary balances.
+/// This is room for nearly a million ordinary balances.
 const CACHE_BYTES_MAX: usize = 256 << 20;
-/// A balance takes about this much besides its body.
-const ENTRY_BYTES: usize = 160;
+/// A balance takes about this much besides its body, in a table that is two thirds full.
+const ENTRY_BYTES: usize = 220;
 
 /// Some balances of one store, by item.
 #[derive(Default)]
 pub(super) struct CachedBalances {
     pub(super) version: StoreVersion,
-    items: HashMap<String, EncodedBalance>,
+    /// Most of the time goes into waiting for memory, so an ordinary entry points nowhere else.
+    items: HashMap<CompactString, EncodedBalance>,
     bytes: usize,
 }
 
@@ -30,14 +32,9 @@ impl CachedBalances {
 
     pub(super) fn insert(&mut self, item: &str, balance: EncodedBalance) {
         self.bytes += balance.body.len();
-        if let Some(old) = self.items.get_mut(item) {
-            self.bytes -= old.body.len();
-            // Freeing the old bodies would scatter all later allocations over the whole cache.
-            old.body.clone_from(&balance.body);
-            old.last_sales = balance.last_sales;
-        } else {
-            self.bytes += ENTRY_BYTES;
-            self.items.insert(item.to_owned(), balance);
+        match self.items.insert(item.into(), balance) {
+            Some(old) => self.bytes -= old.body.len(),
+            None => self.bytes += ENTRY_BYTES,
         }
     }
 }

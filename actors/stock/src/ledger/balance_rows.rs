@@ -2,16 +2,16 @@
 
 use chrono::NaiveDate;
 use db::Executor;
-use db::bulk::{BulkStatement, UpsertSpec};
+use db::bulk::{BulkStatement, RowBuffer, UpsertSpec};
 use db::lookup::KeyedSelect;
 use domain::money::Money;
 use domain::quantity::Quantity;
 use messages::codec::{from_body, to_body};
 use sea_orm::DbErr;
+use smallvec::SmallVec;
 
 use super::days::{DaySums, LastSales};
-use super::row_buffer::RowBuffer;
-use crate::rows::{row, unreadable, values};
+use crate::rows::{unreadable, values};
 use crate::rules::{PositionalBalance, StockBalance, StockMovement, StockValue};
 
 /// Most changes of a balance are just a further sale on the day that it holds.
@@ -41,9 +41,12 @@ const BALANCE: UpsertSpec = UpsertSpec {
     ..UpsertSpec::new("stock_balance", &[])
 };
 
+/// A balance with one place and a layer or two has fewer bytes, and so needs no allocation of its own.
+const INLINE_BODY_BYTES: usize = 111;
+
 /// A posting goes on from this. Decoded, it would take five times the memory.
 pub(super) struct EncodedBalance {
-    pub(super) body: Vec<u8>,
+    pub(super) body: SmallVec<[u8; INLINE_BODY_BYTES]>,
     pub(super) last_sales: LastSales,
 }
 
@@ -123,22 +126,18 @@ impl BalanceWrites {
         let StockMovement { store, item, .. } = movement;
         let BalanceColumns { quantity, value, expires, last_sales } = change.after;
         let body = to_body(&PositionalBalance(balance));
+        let encoded = EncodedBalance { body: SmallVec::from_slice(&body), last_sales };
         if change.is_further_sale() {
             let StockValue { average, fifo } = change.value();
-            self.further_sales.extend(row![
-                store,
-                item,
-                change.quantity().thousandths(),
-                average.minor(),
-                fifo.minor()
-            ]);
-            self.further_sales.extend(row![last_sales.sums.revenue.minor(), balance.idle_since_ms, body.clone()]);
+            let rows = self.further_sales.text(store).text(item);
+            rows.integers(&[change.quantity().thousandths(), average.minor(), fifo.minor()]);
+            rows.integers(&[last_sales.sums.revenue.minor(), balance.idle_since_ms]).value(body);
         } else {
-            self.others.extend(row![store, item, quantity.thousandths(), value.average.minor(), value.fifo.minor()]);
-            self.others.extend(row![balance.idle_since_ms, expires, body.clone(), last_sales.day]);
-            self.others.extend(last_sales.sums.values());
+            let rows = self.others.text(store).text(item);
+            rows.integers(&[quantity.thousandths(), value.average.minor(), value.fifo.minor(), balance.idle_since_ms]);
+            rows.value(expires).value(body).value(last_sales.day).integers(&last_sales.sums.columns());
         }
-        EncodedBalance { body, last_sales }
+        encoded
     }
 }
 
@@ -162,7 +161,7 @@ impl From<EncodedBalanceRow> for EncodedBalance {
             sold: Quantity::from_thousandths(row.day_sold),
             revenue: Money::from_minor(row.day_revenue),
         };
-        EncodedBalance { body: row.balance, last_sales: LastSales { day: row.sales_day, sums } }
+        EncodedBalance { body: row.balance.into(), last_sales: LastSales { day: row.sales_day, sums } }
     }
 }
 

@@ -4,6 +4,7 @@
 //! its balance, which every sale writes anyway, until it is sold on a later day.
 
 use chrono::NaiveDate;
+use compact_str::CompactString;
 use db::bulk::UpsertSpec;
 use db::{Executor, QueryExt};
 use domain::money::Money;
@@ -40,13 +41,13 @@ pub(crate) async fn keep_last_sales(db: &dyn Executor, filter: &str, values: Vec
 pub(super) struct StockDayKey {
     pub(super) day: NaiveDate,
     pub(super) kind: &'static str,
-    pub(super) item: String,
-    pub(super) about: String,
+    pub(super) item: CompactString,
+    pub(super) about: CompactString,
 }
 
 impl StockDayKey {
     fn of_sales(day: NaiveDate, item: &str) -> StockDayKey {
-        StockDayKey { day, kind: MovementType::Sale.into(), item: item.to_owned(), about: String::new() }
+        StockDayKey { day, kind: MovementType::Sale.into(), item: item.into(), about: CompactString::default() }
     }
 }
 
@@ -66,10 +67,9 @@ impl DaySums {
         self.revenue += other.revenue;
     }
 
-    pub(super) fn values(self) -> [Value; 5] {
+    pub(super) fn columns(self) -> [i64; 5] {
         let DaySums { quantity, value, sold, revenue } = self;
         [quantity.thousandths(), value.average.minor(), value.fifo.minor(), sold.thousandths(), revenue.minor()]
-            .map(Value::from)
     }
 }
 
@@ -109,8 +109,8 @@ impl DayChanges {
         changes.sort_unstable_by(|(one, _), (other, _)| one.cmp(other));
         for (StockDayKey { day, kind, item, about }, sums) in changes {
             if sums != DaySums::default() {
-                rows.extend(values![store, day, kind, item, about]);
-                rows.extend(sums.values());
+                rows.extend(values![store, day, kind, item.as_str(), about.as_str()]);
+                rows.extend(sums.columns().map(Value::from));
             }
         }
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use chrono::NaiveDate;
-use db::bulk::{BulkStatement, UpsertSpec};
+use db::bulk::{BulkStatement, RowBuffer, UpsertSpec};
 use db::lookup::KeyedSelect;
 use db::{Executor, QueryExt};
 use domain::money::Money;
@@ -13,8 +13,7 @@ use sea_orm::{DbErr, FromQueryResult, Value};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use super::row_buffer::RowBuffer;
-use crate::rows::{from_json, row, to_json, unreadable, values};
+use crate::rows::{from_json, to_json, unreadable, values};
 use crate::rules::{
     ExpiryLots, MovementEffect, MovementKey, MovementLink, MovementType, StockBalance, StockMovement, StockValue,
 };
@@ -122,24 +121,21 @@ impl MovementWrites {
             return self.replace(movement, effect, checkpoint);
         }
         let StockMovement { store, item, key, day, quantity, about, .. } = movement;
-        self.plain_sales.extend(row![store, item, key.at_ms, key.till, key.number, key.line, *day, about]);
-        self.plain_sales.extend(row![quantity.thousandths(), effect.value.average.minor(), effect.value.fifo.minor()]);
+        let rows = &mut self.plain_sales;
+        rows.text(store).text(item).integers(&[key.at_ms, key.till, key.number, key.line]).value(*day).text(about);
+        rows.integers(&[quantity.thousandths(), effect.value.average.minor(), effect.value.fifo.minor()]);
     }
 
     pub(super) fn replace(&mut self, movement: &StockMovement, effect: MovementEffect, checkpoint: Option<Vec<u8>>) {
         let StockMovement { store, item, key, kind, day, place, quantity, about, expires, cost, .. } = movement;
         let MovementEffect { value, adjustment, .. } = effect;
         let rows = &mut self.others;
-        rows.extend(row![store, item, key.at_ms, key.till, key.number, key.line]);
-        rows.extend(row![<&str>::from(kind), *day, place, quantity.thousandths(), about, *expires]);
-        rows.extend(row![cost.map(|cost| cost.average.minor()), cost.map(|cost| cost.fifo.minor())]);
-        rows.extend(row![effect.quantity.thousandths(), value.average.minor(), value.fifo.minor()]);
-        rows.extend(row![
-            adjustment.average.minor(),
-            adjustment.fifo.minor(),
-            checkpoint,
-            details_of(movement, effect)
-        ]);
+        rows.text(store).text(item).integers(&[key.at_ms, key.till, key.number, key.line]);
+        rows.text(kind.into()).value(*day).text(place).integers(&[quantity.thousandths()]).text(about).value(*expires);
+        rows.value(cost.map(|cost| cost.average.minor())).value(cost.map(|cost| cost.fifo.minor()));
+        rows.integers(&[effect.quantity.thousandths(), value.average.minor(), value.fifo.minor()]);
+        rows.integers(&[adjustment.average.minor(), adjustment.fifo.minor()]);
+        rows.value(checkpoint).value(details_of(movement, effect));
     }
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use chrono::NaiveDate;
-use db::bulk::{self, UpsertSpec};
+use db::bulk::{self, RowBuffer, UpsertSpec};
 use domain::money::Money;
 use domain::quantity::Quantity;
 use hashbrown::HashMap;
@@ -13,7 +13,6 @@ use super::balance_cache::CachedBalances;
 use super::balance_rows::{BalanceChange, BalanceWrites};
 use super::days::{DAY, DayChanges, DaySums, LastSales, StockDayKey};
 use super::revisions::{self, REVISION, REVISION_ITEMS_MAX};
-use super::row_buffer::RowBuffer;
 use super::stored::MovementWrites;
 use super::transit::TransitChanges;
 use crate::StockTransaction;
@@ -71,7 +70,7 @@ impl StoreSumChanges {
     }
 
     fn day(&mut self, day: NaiveDate, kind: &'static str, item: &str, about: &str) -> &mut DaySums {
-        let key = StockDayKey { day: self.open_day(day), kind, item: item.to_owned(), about: about.to_owned() };
+        let key = StockDayKey { day: self.open_day(day), kind, item: item.into(), about: about.into() };
         self.days.sums_mut(key)
     }
 

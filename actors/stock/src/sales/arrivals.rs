@@ -11,7 +11,6 @@ use sea_orm::{DatabaseTransaction, DbErr};
 use tokio::sync::Notify;
 use tokio::time::{Duration, Instant, timeout_at};
 
-use super::ROUND_RECEIPTS;
 use super::backlog::{ArrivedReceipt, PostingBacklog, PostingStatus};
 
 /// The intake waits while this many receipts do. They are about a second of posting.
@@ -54,7 +53,7 @@ impl SharedBacklog {
                 backlog.add_arrival(receipt.store.as_str(), arrival);
             }
         }
-        if backlog.arrivals() >= ROUND_RECEIPTS {
+        if backlog.fills_round() {
             self.filled.notify_waiters();
         }
     }

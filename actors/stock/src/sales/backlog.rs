@@ -111,6 +111,10 @@ impl PostingBacklog {
         remembered
     }
 
+    pub(super) fn has_arrivals(&self, store: &str) -> bool {
+        self.stores.get(store).is_some_and(|backlog| !backlog.arrivals.is_empty())
+    }
+
     pub(super) fn add_swept(&mut self, stores: Vec<WaitingStore>, now: Instant) {
         for WaitingStore { store, receipts } in stores {
             self.store_mut(store, now).found = receipts;

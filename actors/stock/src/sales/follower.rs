@@ -99,7 +99,9 @@ impl SalesFollower {
         }
 
         let waiting = if schedule.swept_share == *share {
-            let swept = stock.sweep(share, &schedule.last_swept_store).await?;
+            // A store that waits already has its cursors read by its step.
+            let is_wanted = |store: &str| share.has(store) && !stock.backlog.lock().has_arrivals(store);
+            let swept = stock.sweep(&schedule.last_swept_store, is_wanted).await?;
             schedule.last_swept_store = swept.last_store.unwrap_or_default();
             swept.waiting
         } else {

@@ -1,11 +1,11 @@
 //! Finds the receipts that a step posts. Those that this process has just applied are still in its memory, decoded.
 
 use std::borrow::Cow;
-use std::collections::HashMap;
 
 use chrono::NaiveDate;
 use db::Executor;
 use domain::ids::TillAddress;
+use hashbrown::HashMap;
 use link::incoming::IncomingDocument;
 use messages::v1::document::Document;
 use messages::v1::receipt::Receipt;

@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::sync::Mutex;
 
 use actix_web::dev::ServerHandle;
-use actix_web::web::{Data, PayloadConfig, to};
+use actix_web::web::{Bytes, Data, PayloadConfig, to};
 use actix_web::{App, HttpResponse, HttpServer};
 use uuid::Uuid;
 use uuid::fmt::Hyphenated;
@@ -60,10 +60,11 @@ impl WebhookSink {
 }
 
 /// Parsing the JSON would take processor time from the head office, which shares the machine.
-async fn take_call(received: Data<Mutex<ReceiptChecksum>>, body: String) -> HttpResponse {
+async fn take_call(received: Data<Mutex<ReceiptChecksum>>, body: Bytes) -> HttpResponse {
     let mut received = received.lock().expect("no call has failed");
-    for rest in body.split(BEFORE_UID).skip(1) {
-        received.add(rest[..Hyphenated::LENGTH].parse().expect("a uid"));
+    for start in memchr::memmem::find_iter(&body, BEFORE_UID) {
+        let uid = &body[start + BEFORE_UID.len()..][..Hyphenated::LENGTH];
+        received.add(Uuid::try_parse_ascii(uid).expect("a uid"));
     }
     HttpResponse::NoContent().finish()
 }

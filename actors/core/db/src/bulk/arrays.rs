@@ -5,7 +5,9 @@ use sea_orm::{DbErr, Value};
 
 /// From this many rows on, a column whose values are all alike is bound once. Short lists are often alike by chance,
 /// and each combination is another statement to prepare.
-const SHARING_ROWS_MIN: usize = 256;
+pub(super) const SHARING_ROWS_MIN: usize = 256;
+/// This is ASCII's unit separator, which ordinary text does not have.
+pub(super) const TEXT_SEPARATOR: char = '\u{1f}';
 
 /// A statement takes its rows from [`BoundRows::select`], and has no other values than these.
 #[derive(Default)]
@@ -15,21 +17,28 @@ pub(crate) struct BoundRows {
     pub(crate) values: Vec<Value>,
 }
 
-struct ColumnValues {
-    /// All rows have the first value, so no other is kept.
-    is_shared: bool,
-    values: Vec<Value>,
+pub(super) enum ColumnValues {
+    /// All rows have this value.
+    Shared(Value),
+    Listed(Vec<Value>),
+    /// It has at least two texts, with a [`TEXT_SEPARATOR`] between them and none inside.
+    Joined(String),
 }
 
 impl BoundRows {
     /// Takes at least one row, as a flat list of values. Fails for a type that has no array here.
     pub(crate) fn new(values: Vec<Value>, width: usize) -> Result<BoundRows, DbErr> {
+        BoundRows::of_columns(into_columns(values, width))
+    }
+
+    /// At least one column must not be shared, because that gives the number of rows.
+    pub(super) fn of_columns(columns: Vec<ColumnValues>) -> Result<BoundRows, DbErr> {
         let mut rows = BoundRows::default();
-        for (mut column, number) in into_columns(values, width).into_iter().zip(1..) {
-            let expression = if column.is_shared {
-                rows.bind_single(column.values.remove(0))?
-            } else {
-                rows.bind_nullable(column.values)?
+        for (column, number) in columns.into_iter().zip(1..) {
+            let expression = match column {
+                ColumnValues::Shared(value) => rows.bind_single(value)?,
+                ColumnValues::Listed(values) => rows.bind_nullable(values)?,
+                ColumnValues::Joined(texts) => rows.bind_joined(texts),
             };
             rows.columns.push(format!("{expression} AS column{number}"));
         }
@@ -60,6 +69,14 @@ impl BoundRows {
         Ok(format!("CASE WHEN {is_present} THEN {} END", self.bind_array(column)?))
     }
 
+    fn bind_joined(&mut self, texts: String) -> String {
+        self.values.push(texts.into());
+        let number = self.values.len();
+        let separator = u32::from(TEXT_SEPARATOR);
+        self.arrays.push(format!("UNNEST(string_to_array(${number}, chr({separator}))) AS array{number}"));
+        format!("array{number}")
+    }
+
     fn bind_array(&mut self, column: Vec<Value>) -> Result<String, DbErr> {
         let array_type = column[0].array_type();
         let type_name = type_name_of(&array_type)?;
@@ -73,14 +90,16 @@ impl BoundRows {
 fn into_columns(values: Vec<Value>, width: usize) -> Vec<ColumnValues> {
     let count = values.len() / width;
     let shared = if count >= SHARING_ROWS_MIN { super::shared_columns(&values, width) } else { vec![false; width] };
-    let empty = |is_shared| ColumnValues { is_shared, values: Vec::with_capacity(if is_shared { 1 } else { count }) };
-    let mut columns = Vec::from_iter(shared.into_iter().map(empty));
+    let begin = |(is_shared, first): (bool, &Value)| {
+        if is_shared { ColumnValues::Shared(first.clone()) } else { ColumnValues::Listed(Vec::with_capacity(count)) }
+    };
+    let mut columns = Vec::from_iter(shared.into_iter().zip(&values).map(begin));
 
     let mut values = values.into_iter();
-    for row in 0..count {
+    for _ in 0..count {
         for (column, value) in columns.iter_mut().zip(&mut values) {
-            if row == 0 || !column.is_shared {
-                column.values.push(value);
+            if let ColumnValues::Listed(listed) = column {
+                listed.push(value);
             }
         }
     }

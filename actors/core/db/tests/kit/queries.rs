@@ -100,3 +100,30 @@ async fn rows_that_are_all_alike_or_have_nulls_are_all_stored() {
         }
     }
 }
+
+#[tokio::test]
+async fn buffered_rows_keep_any_text_and_stay_together() {
+    const NOTES: UpsertSpec = UpsertSpec::new("note", &["length", "text", "copy"]);
+    let folder = tempfile::tempdir().unwrap();
+    let database = scratch::open(folder.path(), "buffered.sqlite").await;
+    let transaction = database.begin().await.unwrap();
+    db::sql("CREATE TABLE note (length BIGINT, text TEXT, copy TEXT)", []).execute(&transaction).await.unwrap();
+    let mut rows = db::bulk::RowBuffer::new(db::bulk::BulkStatement::Upsert(&NOTES));
+    for pattern in [["", ""], ["a", "a"], ["", "NULL"], ["{\"ёж\\,'}", ""], ["a\u{1f}b", "\u{1f}"]] {
+        for count in [0, 1, 256, 801] {
+            let texts = Vec::from_iter(pattern.into_iter().cycle().take(count));
+            for text in &texts {
+                rows.integers(&[text.chars().count() as i64]).text(text).value(Some(*text).filter(|it| !it.is_empty()));
+            }
+            rows.flush(&transaction).await.unwrap();
+
+            let select = "SELECT text FROM note WHERE length = LENGTH(text) AND text = COALESCE(copy, '')";
+            let mut stored = db::sql(select, []).fetch_column::<String>(&transaction).await.unwrap();
+            let mut expected = texts;
+            stored.sort();
+            expected.sort_unstable();
+            assert_eq!(stored, expected);
+            db::sql("DELETE FROM note", []).execute(&transaction).await.unwrap();
+        }
+    }
+}
