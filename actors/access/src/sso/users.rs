@@ -127,11 +127,15 @@ pub(super) async fn newcomer(
         return Err(SsoCause::TooManyPeople.with(USERS_MAX));
     }
     let is_kept = |letter: &char| letter.is_alphanumeric() || " .@_-+'’".contains(*letter);
-    let stem = String::from_iter(wanted.trim_end_matches(NAME_SUFFIX).chars().filter(is_kept).take(NAME_CHARS_MAX));
+    let wanted = wanted.trim_end_matches(NAME_SUFFIX).replace(['\\', '/'], " ");
+    let stem = String::from_iter(wanted.chars().filter(is_kept).take(NAME_CHARS_MAX));
     let stem = Some(stem.trim()).filter(|stem| !stem.is_empty()).unwrap_or("?");
+    // Names that differ only in their capitals would pass for one person in the log of changes.
+    let names: Vec<String> = db::sql("SELECT name FROM sso_user", []).fetch_column(db).await?;
+    let taken = BTreeSet::from_iter(names.iter().map(|name| name.to_lowercase()));
     for nth in 1..=NAMESAKES_MAX {
         let name = if nth == 1 { format!("{stem}{NAME_SUFFIX}") } else { format!("{stem} {nth}{NAME_SUFFIX}") };
-        if find(db, &name).await?.is_none() && people::find(db, &name).await?.is_none() {
+        if !taken.contains(&name.to_lowercase()) && people::find(db, &name).await?.is_none() {
             return Ok(SsoUser { name, issuer: issuer.to_owned(), subject: subject.to_owned(), ..SsoUser::default() });
         }
     }

@@ -70,6 +70,11 @@ fn it_is_set_up_on_the_pages_and_nobody_takes_over_a_namesake() {
         assert!(first.get("/me").await.body.contains("admin (SSO)"));
         assert_eq!([first.status("/sales").await, first.status("/users").await], [200, 403]);
         assert!(chain.sign_in("second").await.get("/me").await.body.contains("admin 2 (SSO)"));
+        for (subject, name, shown) in [("third", "Admin", "Admin 3 (SSO)"), ("fourth", "CORP\\Zoë", "CORP Zoë (SSO)")]
+        {
+            provider.control(json!({ "people": { subject: { "preferred_username": name, "groups": "north" } } })).await;
+            assert!(chain.sign_in(subject).await.get("/me").await.body.contains(shown));
+        }
         provider.set_groups("first", &["north"]).await;
         assert!(chain.sign_in("first").await.get("/me").await.body.contains("admin (SSO)"), "renamed at the provider");
         admin.submit("/users/sso/groups", &[("do", "remove"), ("rule", "north")]).await;
