@@ -39,6 +39,7 @@ impl RolloutError {
             RolloutError::Stages(StageError::Repeated(word)) => {
                 l10n.tr_with("stages-repeated", [("word", word.into())])
             }
+            RolloutError::Stages(StageError::NotRising) => l10n.tr("stages-not-rising"),
             RolloutError::Stages(StageError::NoStores) => l10n.tr("stages-empty"),
             RolloutError::Stages(StageError::TooMany) => l10n.tr_with("stages-too-many", [("max", STAGES_MAX.into())]),
             RolloutError::Database(_) => l10n.tr("refused-database"),

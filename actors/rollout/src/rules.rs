@@ -156,6 +156,10 @@ impl Rollout {
                 self.phase = RolloutPhase::Unproven;
                 return;
             }
+            // A release that runs nowhere has passed nothing, so even the last stage goes on waiting.
+            if machines.iter().all(|machine| machine.progress.state != UpgradeState::Upgraded) {
+                return;
+            }
             self.stage_done_ms = Some(now_ms);
         }
 

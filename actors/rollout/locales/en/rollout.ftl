@@ -92,5 +92,6 @@ refused-database = The database has failed
 refused-form = The form has a value that cannot be used.
 stages-unknown = “{ $word }” is neither an open store nor a share from 1% to 100%.
 stages-repeated = “{ $word }” is named twice.
+stages-not-rising = Each share includes the stages before it, so shares must rise, as in 10%, 50%, 100%.
 stages-empty = The stages have no store.
 stages-too-many = A rollout has at most { $max } stages.

@@ -11,6 +11,8 @@ pub enum StageError {
     /// This word is neither an open store nor a share from 1 to 100 per cent.
     Unknown(String),
     Repeated(String),
+    /// A share is not larger than an earlier one, so its stage could have no store.
+    NotRising,
     NoStores,
     TooMany,
 }
@@ -20,6 +22,9 @@ pub enum StageError {
 pub fn assign(stages: &[String], directory: &Directory) -> Result<BTreeMap<String, usize>, StageError> {
     if stages.len() > STAGES_MAX {
         return Err(StageError::TooMany);
+    }
+    if !stages.iter().filter_map(|stage| share(stage)).is_sorted_by(|earlier, later| earlier < later) {
+        return Err(StageError::NotRising);
     }
     let open = Vec::from_iter(directory.store_codes().filter(|code| !directory.is_closed(code)));
     let mut named_in: BTreeMap<&str, Option<usize>> = open.iter().map(|code| (*code, None)).collect();

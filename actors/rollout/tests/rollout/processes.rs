@@ -188,7 +188,7 @@ fn fault_machines_that_hang_lack_room_or_take_no_part_are_named_and_passed() {
         assert!(chain.reaches("failed", &[("S4", "went_back")]).await.contains("not ready within 1 s"));
         assert!(chain.admin.page("/upgrades").await.contains("It runs its previous version"));
         skip().await;
-        chain.reaches("finished", &[]).await;
+        chain.reaches("running", &[("S3", "disk_full"), ("S4", "went_back")]).await;
         assert!(servers.iter_mut().all(|server| server.is_running()));
 
         assert!(chain.try_rollout(&["remove", &version]).unwrap_err().message.contains("Stop its rollout first"));

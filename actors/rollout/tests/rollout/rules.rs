@@ -30,6 +30,8 @@ fn stages_are_lists_or_shares() {
     assert_eq!(stage_sizes(10, "S7, S3;100%;S1"), Ok(vec![2, 7, 1]));
     assert_eq!(stage_sizes(10, "S7;S7"), Err(StageError::Repeated("S7".to_owned())));
     assert_eq!(stage_sizes(10, "101%"), Err(StageError::Unknown("101%".to_owned())));
+    assert_eq!(stage_sizes(10, "50%;S1;10%"), Err(StageError::NotRising));
+    assert_eq!(stage_sizes(10, "50%;50%"), Err(StageError::NotRising));
     assert_eq!(stage_sizes(0, "100%"), Err(StageError::NoStores));
 }
 
@@ -82,6 +84,17 @@ fn late_machines_hold_a_stage_only_for_its_patience_and_keep_their_offer() {
     }
     assert_eq!(chain.rollout.phase, RolloutPhase::Finished);
     assert!(chain.rollout.is_offered_to("S2"));
+}
+
+#[test]
+fn a_last_stage_is_not_over_until_some_machine_has_the_version() {
+    let mut chain = FourStores::new();
+    chain.rollout.stores.remove("S4");
+    chain.advance_to(100);
+    assert_eq!(chain.rollout.phase, RolloutPhase::Running);
+    chain.hear("S2", "2.0.0", UpgradeState::Waiting);
+    chain.advance_to(101);
+    assert_eq!(chain.rollout.phase, RolloutPhase::Finished);
 }
 
 #[test]
