@@ -16,6 +16,7 @@ mod poslog;
 mod processes;
 mod public_interface;
 mod random_shifts;
+mod remote_replay;
 mod restoring;
 mod saved_files;
 mod scenarios;

@@ -12,6 +12,7 @@ use link::uplink::{Status, UplinkStatus};
 use messages::v1::catalogue::{DATASETS, ITEMS};
 use messages::v1::receipt::Receipt;
 use messages::v1::view::TillView;
+use runtime::clock::Clock;
 use serde_json::Value;
 use till::{ShowTill, records};
 use web::report::ReportArguments;
@@ -19,6 +20,9 @@ use web::report::ReportArguments;
 use super::{Chain, ChainRefusal};
 
 const REDIAL_WAIT_MAX: Duration = Duration::from_secs(5);
+/// A head office elsewhere does not say when it has sent all datasets, so a silence of this length stands for that.
+const DATASET_SILENCE_MS: i64 = 1_500;
+const DATASET_WAIT_MAX: Duration = Duration::from_secs(30);
 /// How often a state is checked while waiting for it.
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
@@ -48,6 +52,9 @@ impl Chain {
     /// does the day's work on accounts.
     pub async fn settle(&self, deadline: Duration) -> anyhow::Result<()> {
         let settled = async {
+            if self.options.hq.is_some() {
+                self.wait_for_remote_datasets().await?;
+            }
             while self.accounts_turn().await? {}
             // Only a store that is behind is asked again and again. In the end all must agree in one pass.
             while let Some(store) = self.first_unsettled().await? {
@@ -59,6 +66,17 @@ impl Chain {
             Ok(())
         };
         tokio::time::timeout(deadline, settled).await.context("the connected nodes did not agree in time")?
+    }
+
+    async fn wait_for_remote_datasets(&self) -> anyhow::Result<()> {
+        self.wait_for_links().await?;
+        let deadline = Instant::now() + DATASET_WAIT_MAX;
+        for store in self.stores.keys() {
+            while may_get_datasets(&self.store_status(store).await?) && Instant::now() < deadline {
+                tokio::time::sleep(POLL_INTERVAL).await;
+            }
+        }
+        Ok(())
     }
 
     /// Waits until the lines that are up are connected. Nodes that have nothing to send agree without that, and yet
@@ -151,9 +169,9 @@ impl Chain {
         Ok(versions)
     }
 
-    /// The dataset versions that a store should get from the head office; empty if that runs elsewhere.
+    /// The dataset versions that a store should get from the head office. If that runs elsewhere, they are its own.
     async fn store_versions(&self, store: &StoreId) -> anyhow::Result<BTreeMap<&'static str, u64>> {
-        let Some(database) = self.hq_database() else { return Ok(BTreeMap::new()) };
+        let database = self.hq_database().unwrap_or(self.store(store)?.database.clone());
         let mut versions = link::datasets::versions(&database.reader, &DATASETS).await?;
         if self.owns_items(store) {
             versions.remove(ITEMS);
@@ -209,6 +227,10 @@ impl Chain {
             Err(error) => Ok(Err(ChainRefusal::Report(error))),
         }
     }
+}
+
+fn may_get_datasets(line: &UplinkStatus) -> bool {
+    line.connected && line.since_ms.max(line.dataset_kept_ms) > Some(Clock::system().now_ms() - DATASET_SILENCE_MS)
 }
 
 fn agrees(line: &UplinkStatus, wanted: &BTreeMap<&'static str, u64>) -> bool {
