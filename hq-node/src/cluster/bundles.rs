@@ -18,7 +18,7 @@ use super::{Cluster, ClusterError, partition_subject};
 const WAITING_OFFERS_MAX: usize = 2_048;
 /// Offers gather for this long for each one that was just sent, so a lone store that catches up hardly waits.
 const GATHERING_PER_OFFER: Duration = Duration::from_millis(20);
-const GATHERING_MAX: Duration = Duration::from_millis(100);
+const GATHERING_MAX: Duration = Duration::from_millis(50);
 
 /// It is cheap to clone, and its task ends with the last clone.
 #[derive(Clone)]

@@ -1,6 +1,7 @@
 //! How the processor time for a receipt grows with the processes of a head office, and with its stores.
 //!
-//! A shared machine's speed drifts, so all head offices run at once, and their stores sell in turns.
+//! A shared machine's speed drifts, so two head offices run at once, and their stores sell in turns. A third would have
+//! its vacuum counted for them, since they share a PostgreSQL.
 //! `OPENSTORE_BENCH_SECONDS` is the length of a turn, and `_STORES` the size of the smaller chain.
 
 use std::time::Duration;
@@ -16,13 +17,15 @@ pub(crate) async fn measure(table: &mut Table, followers: ReceiptFollowers) {
     let stores = bench_setting("STORES", 1_000);
     let small =
         LoadPlan { processes: 1, stores, followers, duration: Duration::from_secs(bench_setting("SECONDS", 8)) };
-    let mut plans = vec![small, LoadPlan { stores: stores * 10, ..small }];
     if std::env::var_os(scratch::SERVER).is_some() {
-        plans.push(LoadPlan { processes: 3, ..small });
+        compare(table, [small, LoadPlan { processes: 3, ..small }]).await;
     } else {
         table.note(format!("three processes are not measured: {} names no server", scratch::SERVER));
     }
+    compare(table, [small, LoadPlan { stores: stores * 10, ..small }]).await;
+}
 
+async fn compare(table: &mut Table, plans: [LoadPlan; 2]) {
     let mut loads = Vec::new();
     for plan in plans {
         loads.push(ChainLoad::start(plan).await);

@@ -34,6 +34,9 @@ const SQLITE_GROUPS_MAX: usize = 2;
 const GATHERING_PER_PEER: Duration = Duration::from_millis(10);
 /// No group gathers for longer, even if the one before it is held up by a lock.
 const GATHERING_MAX: Duration = Duration::from_millis(500);
+/// A group of this many peers gains little from more. It stops waiting once it is as large as the last one, because
+/// there may be no further peers: each of several processes has only a part of the chain.
+const LARGE_GROUP_PEERS: usize = 256;
 
 /// Commits the batches of many peers together. A batch that is refused fails alone. It is cheap to clone.
 #[derive(Clone)]
@@ -108,6 +111,7 @@ impl GroupWriter {
         let mut running = JoinSet::new();
         let mut earliest = Instant::now();
         let mut gathering = Duration::ZERO;
+        let mut enough_peers = LARGE_GROUP_PEERS;
         while let Some(first) = waiting.recv().await {
             // After a slow commit the time has run out, but most of its peers have yet to send their next batch.
             earliest = earliest.max(Instant::now() + gathering / 2);
@@ -118,6 +122,9 @@ impl GroupWriter {
                 running.join_next().await;
             }
             while !group.is_full() {
+                if running.is_empty() && waiting.is_empty() && group.members.len() >= enough_peers {
+                    break;
+                }
                 let due = if running.is_empty() { earliest } else { latest };
                 tokio::select! {
                     biased;
@@ -127,6 +134,7 @@ impl GroupWriter {
                 }
             }
 
+            enough_peers = LARGE_GROUP_PEERS.max(group.members.len());
             let further_peers = group.members.len() as u32 - 1;
             gathering = GATHERING_MAX.min(GATHERING_PER_PEER * further_peers);
             earliest = Instant::now() + gathering;
