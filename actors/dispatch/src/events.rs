@@ -94,10 +94,13 @@ pub(crate) struct CountedCall {
 }
 
 /// Makes as few calls as the webhook allows, if the events of a kind come together.
-pub(crate) fn into_calls<'a>(events: impl Iterator<Item = WebhookEvent<'a>>, hook: &Webhook) -> Vec<CountedCall> {
+pub(crate) fn into_calls<'a>(
+    events: impl Iterator<Item = WebhookEvent<'a>>,
+    hook: &Webhook,
+) -> impl Iterator<Item = CountedCall> {
     let mut events = events.peekable();
-    let mut calls = Vec::new();
-    while let Some(first) = events.next() {
+    std::iter::from_fn(move || {
+        let first = events.next()?;
         let kind = first.kind;
         let mut bytes = first.data.get().len();
         let mut taken = vec![first];
@@ -109,9 +112,8 @@ pub(crate) fn into_calls<'a>(events: impl Iterator<Item = WebhookEvent<'a>>, hoo
             taken.push(next);
         }
         let delivery = if hook.events_per_call > 1 { batch_call(&taken, hook) } else { taken[0].call(hook) };
-        calls.push(CountedCall { delivery, kind: kind.to_owned(), event_count: taken.len() });
-    }
-    calls
+        Some(CountedCall { delivery, kind: kind.to_owned(), event_count: taken.len() })
+    })
 }
 
 /// Two batches have the same id only if they have the same events. There must be at least one.

@@ -12,7 +12,8 @@ use anyhow::Context;
 use db::database::Database;
 use db::lease::FenceError;
 use db::partitions::PartitionShare;
-use futures_util::{StreamExt, stream};
+use futures_util::stream::BoxStream;
+use futures_util::{FutureExt, StreamExt, stream};
 use migrations::dispatch::{delivery, webhook_pack};
 use sea_orm::{DatabaseTransaction, DbErr, IntoActiveModel};
 use tokio::sync::{oneshot, watch};
@@ -133,7 +134,7 @@ impl PackSender {
         }
         let (mut answer, answered) = oneshot::channel();
         self.thread.get_or_init(Arbiter::new).spawn(async move {
-            let calls = into_calls(packs.iter().flat_map(|pack| unpack(pack, &recent)), &caller.hook);
+            let calls = calls_of(&packs, &recent, &caller);
             tokio::select! {
                 attempted = attempt_all(&caller, calls, receiver) => drop(answer.send(attempted)),
                 // The actor was stopped.
@@ -177,18 +178,38 @@ impl Drop for PackSender {
     }
 }
 
-async fn attempt_all(caller: &WebhookCaller, calls: Vec<CountedCall>, receiver: ReceiverState) -> Vec<AttemptedCall> {
+/// A body is made only when its call begins, so that it can take the memory of one that has been delivered.
+fn calls_of<'a>(
+    packs: &'a [webhook_pack::Model],
+    recent: &'a RecentPacks,
+    caller: &'a WebhookCaller,
+) -> BoxStream<'a, CountedCall> {
+    let calls = into_calls(packs.iter().flat_map(move |pack| unpack(pack, recent)), &caller.hook);
+    stream::iter(calls).then(after_other_calls).boxed()
+}
+
+async fn after_other_calls(call: CountedCall) -> CountedCall {
+    tokio::task::yield_now().await;
+    call
+}
+
+async fn attempt_all(
+    caller: &WebhookCaller,
+    calls: BoxStream<'_, CountedCall>,
+    receiver: ReceiverState,
+) -> Vec<AttemptedCall> {
     let last_call_at = Instant::now() + LAST_CALL_AFTER;
     let is_welcome = &AtomicBool::new(receiver == ReceiverState::Open);
-    let attempts = stream::iter(calls).map(|call| async move {
+    let attempts = calls.map(|mut call| async move {
         if !is_welcome.load(Ordering::Relaxed) || Instant::now() > last_call_at {
             return AttemptedCall { call, attempt: FirstAttempt::NotMade };
         }
         let Err(failure) = caller.call(&call.delivery.event_id, &call.delivery.body).await else {
+            call.delivery.body = Vec::new();
             return AttemptedCall { call, attempt: FirstAttempt::Delivered };
         };
         is_welcome.fetch_and(failure.advice == RetryAdvice::Retry, Ordering::Relaxed);
         AttemptedCall { call, attempt: FirstAttempt::Failed(failure) }
     });
-    attempts.buffer_unordered(CALLS_AT_ONCE).collect().await
+    attempts.buffer_unordered(CALLS_AT_ONCE).collect().boxed().await
 }

@@ -169,21 +169,21 @@ impl<'a> LedgerPosting<'a> {
 
         let mut overtaken = Vec::new();
         for new in by_item {
-            let item = match self.cached(new[0]) {
+            let mut item = match self.cached(new[0]) {
                 Some(cached) => ItemMovements::new(new, Some(cached))?,
                 None => ItemMovements::new(new, read.next().flatten().as_ref())?,
             };
             if overtaken.len() < ITEMS_AT_ONCE && item.late_by_ms.is_some_and(|late_ms| late_ms <= LATE_MS) {
                 overtaken.push(item);
             } else {
-                self.fold(item).await?;
+                self.fold(&mut item).await?;
             }
         }
 
         let starts = Vec::from_iter(overtaken.iter().map(|item| TailStart::of(item.new[0])));
         let tails = stored::since_checkpoints(db, &starts).await?;
         for (item, tail) in overtaken.into_iter().zip(tails) {
-            self.fold(ItemMovements { tail: Some(tail), ..item }).await?;
+            self.fold(&mut ItemMovements { tail: Some(Box::new(tail)), ..item }).await?;
         }
         Ok(())
     }
@@ -194,7 +194,7 @@ impl<'a> LedgerPosting<'a> {
         let new = item.new;
         let start = TailStart::of(new[0]);
         let mut tail = match item.tail.take() {
-            Some(tail) => tail,
+            Some(tail) => *tail,
             None if item.late_by_ms.is_some() => stored::since_checkpoint(db, start).await?,
             None => MovementTail { balance: take(&mut item.balance), rows: Vec::new(), reversed: BTreeSet::new() },
         };
@@ -211,9 +211,9 @@ impl<'a> LedgerPosting<'a> {
         Ok(tail)
     }
 
-    async fn fold(&mut self, mut movements: ItemMovements<'_>) -> Result<(), DbErr> {
-        let MovementTail { mut balance, rows, mut reversed } = self.tail(&mut movements).await?;
-        let ItemMovements { new, late_by_ms, .. } = movements;
+    async fn fold(&mut self, movements: &mut ItemMovements<'_>) -> Result<(), DbErr> {
+        let MovementTail { mut balance, rows, mut reversed } = self.tail(movements).await?;
+        let ItemMovements { new, late_by_ms, .. } = *movements;
         let StockMovement { store, item, .. } = new[0];
         reversed.extend(
             new.iter().filter(|movement| movement.kind == MovementType::Reversal).map(|movement| movement.key.number),
@@ -274,7 +274,7 @@ impl<'a> LedgerPosting<'a> {
                 fifo.minor()
             ]);
         }
-        self.record_balance(&movements, &balance);
+        self.record_balance(movements, &balance);
         Ok(())
     }
 
@@ -342,7 +342,7 @@ struct ItemMovements<'a> {
     /// The first new movement precedes the last stored one by this much. It is `None` if it follows that.
     late_by_ms: Option<i64>,
     /// It is set if it was read in advance.
-    tail: Option<MovementTail>,
+    tail: Option<Box<MovementTail>>,
 }
 
 impl<'a> ItemMovements<'a> {

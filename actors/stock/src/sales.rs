@@ -31,7 +31,7 @@ pub(crate) use pending::RememberedReceipts;
 /// One step posts about this many. Documents wait for it, and so do incoming receipts if the database is a file.
 const STEP_RECEIPTS: usize = 500;
 /// A round begins early when this many have arrived. In smaller rounds a store seldom has two receipts to share its rows.
-const ROUND_RECEIPTS: usize = 5 * STEP_RECEIPTS;
+const ROUND_RECEIPTS: usize = 7 * STEP_RECEIPTS;
 /// A step reads at least this many from each till, however many tills the store has.
 const TILL_RECEIPTS_MIN: usize = 25;
 /// One run takes at most this many steps, and the next run goes on.

@@ -13,8 +13,8 @@ use tokio::time::{Duration, Instant, timeout_at};
 
 use super::backlog::{ArrivedReceipt, PostingBacklog, PostingStatus};
 
-/// The intake waits while this many receipts do. They are about a second of posting.
-const HOLD_RECEIPTS: usize = 3_500;
+/// The intake waits while this many receipts do. They are less than two seconds of posting.
+const HOLD_RECEIPTS: usize = 5_000;
 /// No batch waits longer, and none waits at all once posting has stood still for this long.
 const HOLD_MAX: Duration = Duration::from_secs(3);
 

@@ -13,7 +13,7 @@ use super::{PostingProgress, ROUND_RECEIPTS, RememberedReceipts, STEP_RECEIPTS, 
 /// Beyond this many arrivals only their stores are remembered.
 const ARRIVALS_MAX: usize = 100_000;
 /// Only so many arrivals keep their documents, and only documents of up to this size.
-const REMEMBERED_MAX: usize = 5_000;
+const REMEMBERED_MAX: usize = 6_000;
 const REMEMBERED_BODY_BYTES_MAX: usize = 16 << 10;
 /// An arrival that cannot be found after this long was rolled back.
 const COMMIT_TIMEOUT: Duration = Duration::from_secs(10);

@@ -24,7 +24,7 @@ pub const ROUND_PAUSE: Duration = Duration::from_millis(20);
 /// Receipts that do not fill a round, and costs that cross stores, also wait this long at most.
 const ROUND_INTERVAL: Duration = Duration::from_secs(2);
 /// This many steps of a process run at once on PostgreSQL, each on its own connection.
-const CONCURRENT_STEPS: usize = 3;
+const CONCURRENT_STEPS: usize = 4;
 
 pub struct SalesFollower {
     stock: Stock,

@@ -187,7 +187,7 @@ fn the_intake_waits_for_a_follower_that_advances_but_not_for_one_that_is_stuck()
         let (_folder, books) = open(&["S1"]).await;
         let follower = SalesFollower::new(books.stock.clone(), PartitionShare::always_whole());
         let intake = follower.watching(Arc::new(TradeLedger::new(false)));
-        books.take_through(&*intake, &sales("S1", 4_600)).await;
+        books.take_through(&*intake, &sales("S1", 6_100)).await;
         assert!(intake.ready().now_or_never().is_some(), "the follower has never run");
 
         follower.follow().await.expect("posted");
@@ -195,7 +195,7 @@ fn the_intake_waits_for_a_follower_that_advances_but_not_for_one_that_is_stuck()
         timeout(DEADLINE, intake.ready()).await.expect("the wait is bounded");
         assert!(intake.ready().now_or_never().is_some(), "the follower stands still");
         let status = follower.status();
-        assert_eq!([status.posted, status.waiting], [500, 4_100]);
+        assert_eq!([status.posted, status.waiting], [500, 5_600]);
         assert!(status.lag >= Duration::from_secs(3), "{status:?}");
 
         follower.follow().await.expect("posted");
