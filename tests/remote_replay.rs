@@ -31,9 +31,9 @@ fn settling_waits_for_the_catalogue_of_a_head_office_elsewhere() {
             || Program::start("hq-node", &["serve", "--config", &path("hq.toml").to_string_lossy()], path("log"));
         let mut office = serve();
         office.listens(port).await;
-        run("hq-node", &["import", "items", "items.csv", "--config", "hq.toml"]);
-        // The head office notices the import of another process only after some seconds.
+        // The command needs a database that exists and is not open.
         office.kill();
+        run("hq-node", &["import", "items", "items.csv", "--config", "hq.toml"]);
         let mut office = serve();
         office.listens(port).await;
 
