@@ -72,6 +72,14 @@ fn a_wrong_row_is_found_and_mended_and_only_it_comes_again() {
         let shop = Server::start_with(&dir, "store.db", Effects::default(), Some(Arc::new(wire))).await;
         hub.up("above", shop.acceptor());
         let till = Till::start(&dir, 1, "one", memory_way(&hub)).await;
+        // The comparison that follows a start would otherwise meet the changes by hand halfway.
+        for server in [&hq, &shop] {
+            until("the first comparison", async || {
+                let peers = server.status().await.peers;
+                (peers.iter().any(|peer| peer.compared_ms.is_some()), peers)
+            })
+            .await;
+        }
         let head = put_items(&hq, 0, 9_000, "bread").await;
         has(&till.database, ITEMS, head).await;
 
