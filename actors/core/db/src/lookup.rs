@@ -137,7 +137,7 @@ impl KeyedSelect<'_> {
 pub async fn prefer_indexes(transaction: &DatabaseTransaction) -> Result<(), DbErr> {
     if transaction.backend() == DbBackend::Postgres {
         // A scan that cannot be avoided now looks costly enough to be compiled, which takes far longer than the scan.
-        // At the usual cost of a page, each key's few rows would get a bitmap of their own.
+        // The planner would make a bitmap for each key's few rows if pages had their usual cost.
         let set = "SELECT set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true), \
                    set_config('random_page_cost', '1', true)";
         crate::sql(set, []).execute(transaction).await?;

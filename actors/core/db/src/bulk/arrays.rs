@@ -31,7 +31,7 @@ impl BoundRows {
         BoundRows::of_columns(into_columns(values, width))
     }
 
-    /// At least one column must not be shared, because that gives the number of rows.
+    /// The caller must leave one column unshared, because its length gives the number of rows.
     pub(super) fn of_columns(columns: Vec<ColumnValues>) -> Result<BoundRows, DbErr> {
         let mut rows = BoundRows::default();
         for (column, number) in columns.into_iter().zip(1..) {
