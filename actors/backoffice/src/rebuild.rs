@@ -210,14 +210,14 @@ async fn compare(
     compare_table("sales_hour", stored.collect(), &totals.hours, summary);
 
     // The item name is copied from the latest receipt, not summed, so it is not compared.
-    let nameless = |quantity, sums| ItemSums { name: String::new(), quantity, sums };
+    let nameless = |quantity, sums| ItemSums { name: "".into(), quantity, sums };
     let rows = sales_item::Entity::find().filter(in_scope()).fetch_all(transaction).await?.into_iter();
     let stored = rows.map(|row| {
         let sums = sums(row.lines, row.sales, row.returns, row.vat);
         ((key(row.business_day), row.code), nameless(row.quantity, sums))
     });
     let items = totals.items.iter().flat_map(|(day, items)| {
-        items.iter().map(|(code, item)| ((day.clone(), code.clone()), nameless(item.quantity, item.sums)))
+        items.iter().map(|(code, item)| ((day.clone(), code.to_string()), nameless(item.quantity, item.sums)))
     });
     compare_table("sales_item", stored.collect(), &items.collect(), summary);
 

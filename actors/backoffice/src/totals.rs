@@ -8,7 +8,8 @@ pub(crate) mod taxes;
 use std::collections::BTreeMap;
 
 use chrono::{NaiveDate, Timelike};
-use db::bulk::{self, UpsertSpec};
+use compact_str::CompactString;
+use db::bulk::{self, BulkStatement, RowBuffer, UpsertSpec};
 use db::writes::Writes;
 use domain::receipt::ReceiptKind;
 use domain::receipt::account::MovementKind;
@@ -47,7 +48,7 @@ impl Sums {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct ItemSums {
-    pub(crate) name: String,
+    pub(crate) name: CompactString,
     pub(crate) quantity: i64,
     /// `receipts` counts lines here.
     pub(crate) sums: Sums,
@@ -77,7 +78,7 @@ pub(crate) struct DayTotals {
     pub(crate) stores: BTreeMap<DayKey, Sums>,
     pub(crate) cashiers: BTreeMap<(DayKey, String), CashierSums>,
     pub(crate) hours: BTreeMap<(DayKey, i64, i64), Sums>,
-    pub(crate) items: BTreeMap<DayKey, HashMap<String, ItemSums>>,
+    pub(crate) items: BTreeMap<DayKey, HashMap<CompactString, ItemSums>>,
     pub(crate) tenders: BTreeMap<(DayKey, String), Sums>,
     pub(crate) rates: BTreeMap<(DayKey, i64), Sums>,
     pub(crate) taxes: BTreeMap<TaxKey, TaxSums>,
@@ -145,8 +146,10 @@ impl DayTotals {
         let items = self.items.entry(day.clone()).or_default();
         let mut turnover: BTreeMap<i64, RateTurnover> = BTreeMap::new();
         for line in receipt.lines.iter().filter(|line| !line.voided) {
-            let item = items.entry_ref(line.code.0.as_str()).or_default();
-            item.name.clone_from(&line.name);
+            let item = items.entry(line.code.0.as_str().into()).or_default();
+            if item.name != line.name {
+                item.name = line.name.as_str().into();
+            }
             item.quantity += match kind {
                 ReceiptKind::Sale => line.quantity.thousandths(),
                 ReceiptKind::Return => -line.quantity.thousandths(),
@@ -221,20 +224,17 @@ impl DayTotals {
         }
         bulk::add(writes, &SALES_HOUR, rows).await?;
 
-        let count: usize = self.items.values().map(HashMap::len).sum();
-        let mut rows: Vec<Value> = Vec::with_capacity(count * SALES_ITEM.width());
-        for ((day, store), items) in self.items {
+        let mut rows = RowBuffer::new(BulkStatement::Upsert(&SALES_ITEM));
+        for ((day, store), items) in &self.items {
             // Rows are locked in the order of their keys, which is also the quickest for the index.
             let mut items = Vec::from_iter(items);
-            items.sort_unstable_by(|(one, _), (other, _)| one.cmp(other));
-            for (code, item) in items {
-                rows.extend([day.into(), store.as_str().into(), code.into()]);
-                let sums = item.sums;
-                rows.extend([sums.receipts, item.quantity, sums.sales, sums.returns, sums.vat].map(Value::from));
-                rows.push(item.name.into());
+            items.sort_unstable_by_key(|(code, _)| *code);
+            for (code, ItemSums { name, quantity, sums }) in items {
+                rows.value(*day).text(store).text(code);
+                rows.integers(&[sums.receipts, *quantity, sums.sales, sums.returns, sums.vat]).text(name);
             }
         }
-        bulk::add(writes, &SALES_ITEM, rows).await?;
+        rows.add_to(writes).await?;
 
         let mut rows: Vec<Value> = Vec::new();
         for (((day, store), tender), sums) in self.tenders {

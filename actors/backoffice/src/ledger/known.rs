@@ -1,10 +1,11 @@
 //! Detects receipts that are already stored, by uid and by number (BO-1).
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 
 use chrono::NaiveDate;
 use db::lookup::LookupSpec;
 use db::{Executor, QueryExt};
+use hashbrown::HashMap;
 use link::incoming::IncomingDocument;
 use messages::v1::document::Document;
 use messages::v1::receipt::Receipt;
@@ -32,7 +33,6 @@ pub(super) enum ReceiptArrival {
     Duplicate,
 }
 
-#[derive(Default)]
 pub(super) struct KnownReceipts {
     uids: HashMap<Uuid, ReceiptKey>,
     numbers: HashMap<ReceiptKey, Uuid>,
@@ -61,7 +61,8 @@ impl KnownReceipts {
         batch: &[IncomingDocument],
         tills: &TillStates,
     ) -> Result<KnownReceipts, DbErr> {
-        let mut known = KnownReceipts::default();
+        let mut known =
+            KnownReceipts { uids: HashMap::with_capacity(batch.len()), numbers: HashMap::with_capacity(batch.len()) };
         let mut uids = Vec::new();
         let mut days = BTreeSet::new();
         let mut numbers: Vec<Value> = Vec::new();

@@ -3,11 +3,11 @@
 use sea_orm::sea_query::ArrayType;
 use sea_orm::{DbErr, Value};
 
+use super::columns::{ColumnarRows, TEXT_SEPARATOR};
+
 /// From this many rows on, a column whose values are all alike is bound once. Short lists are often alike by chance,
 /// and each combination is another statement to prepare.
-pub(super) const SHARING_ROWS_MIN: usize = 256;
-/// This is ASCII's unit separator, which ordinary text does not have.
-pub(super) const TEXT_SEPARATOR: char = '\u{1f}';
+const SHARING_ROWS_MIN: usize = 256;
 
 /// A statement takes its rows from [`BoundRows::select`], and has no other values than these.
 #[derive(Default)]
@@ -17,28 +17,20 @@ pub(crate) struct BoundRows {
     pub(crate) values: Vec<Value>,
 }
 
-pub(super) enum ColumnValues {
-    /// All rows have this value.
-    Shared(Value),
-    Listed(Vec<Value>),
-    /// It has at least two texts, with a [`TEXT_SEPARATOR`] between them and none inside.
-    Joined(String),
-}
-
 impl BoundRows {
     /// Takes at least one row, as a flat list of values. Fails for a type that has no array here.
     pub(crate) fn new(values: Vec<Value>, width: usize) -> Result<BoundRows, DbErr> {
-        BoundRows::of_columns(into_columns(values, width))
+        BoundRows::of_columns(ColumnarRows::new(values, width))
     }
 
-    /// The caller must leave one column unshared, because its length gives the number of rows.
-    pub(super) fn of_columns(columns: Vec<ColumnValues>) -> Result<BoundRows, DbErr> {
+    pub(super) fn of_columns(source: ColumnarRows) -> Result<BoundRows, DbErr> {
+        let shared = source.shared_values(0..source.count, SHARING_ROWS_MIN);
         let mut rows = BoundRows::default();
-        for (column, number) in columns.into_iter().zip(1..) {
-            let expression = match column {
-                ColumnValues::Shared(value) => rows.bind_single(value)?,
-                ColumnValues::Listed(values) => rows.bind_nullable(values)?,
-                ColumnValues::Joined(texts) => rows.bind_joined(texts),
+        for ((column, shared), number) in source.columns.into_iter().zip(shared).zip(1..) {
+            let expression = match shared {
+                Some(value) => rows.bind_single(value)?,
+                None if column.texts.can_be_split() => rows.bind_joined(column.texts.joined),
+                None => rows.bind_nullable(column.into_values())?,
             };
             rows.columns.push(format!("{expression} AS column{number}"));
         }
@@ -71,39 +63,22 @@ impl BoundRows {
 
     fn bind_joined(&mut self, texts: String) -> String {
         self.values.push(texts.into());
-        let number = self.values.len();
-        let separator = u32::from(TEXT_SEPARATOR);
-        self.arrays.push(format!("UNNEST(string_to_array(${number}, chr({separator}))) AS array{number}"));
-        format!("array{number}")
+        self.unnest(&format!("string_to_array(${}, chr({}))", self.values.len(), u32::from(TEXT_SEPARATOR)))
     }
 
     fn bind_array(&mut self, column: Vec<Value>) -> Result<String, DbErr> {
         let array_type = column[0].array_type();
         let type_name = type_name_of(&array_type)?;
         self.values.push(Value::Array(array_type, Some(Box::new(column))));
-        let number = self.values.len();
-        self.arrays.push(format!("UNNEST(${number}::{type_name}[]) AS array{number}"));
-        Ok(format!("array{number}"))
+        Ok(self.unnest(&format!("${}::{type_name}[]", self.values.len())))
     }
-}
 
-fn into_columns(values: Vec<Value>, width: usize) -> Vec<ColumnValues> {
-    let count = values.len() / width;
-    let shared = if count >= SHARING_ROWS_MIN { super::shared_columns(&values, width) } else { vec![false; width] };
-    let begin = |(is_shared, first): (bool, &Value)| {
-        if is_shared { ColumnValues::Shared(first.clone()) } else { ColumnValues::Listed(Vec::with_capacity(count)) }
-    };
-    let mut columns = Vec::from_iter(shared.into_iter().zip(&values).map(begin));
-
-    let mut values = values.into_iter();
-    for _ in 0..count {
-        for (column, value) in columns.iter_mut().zip(&mut values) {
-            if let ColumnValues::Listed(listed) = column {
-                listed.push(value);
-            }
-        }
+    /// Returns the name under which each row has its element of `array`.
+    fn unnest(&mut self, array: &str) -> String {
+        let name = format!("array{}", self.values.len());
+        self.arrays.push(format!("UNNEST({array}) AS {name}"));
+        name
     }
-    columns
 }
 
 fn type_name_of(array_type: &ArrayType) -> Result<&'static str, DbErr> {

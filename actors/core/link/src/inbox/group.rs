@@ -11,7 +11,6 @@ use db::database::Database;
 use db::lookup::{self, LookupSpec};
 use db::partitions::PartitionShare;
 use db::writes::Writes;
-use futures_util::future::join;
 use sea_orm::{DatabaseTransaction, FromQueryResult, Value};
 
 use super::origins::{ChainStart, OriginHeads};
@@ -26,6 +25,8 @@ use crate::session::LinkIncident;
 
 /// From this many documents on, preparing them takes much longer than waking another thread.
 const LARGE_GROUP_DOCUMENTS: usize = 64;
+/// Preparing this many takes about a tenth of a millisecond.
+const DOCUMENTS_PER_TURN: usize = 8;
 
 const LOCK_CURSORS: LookupSpec =
     LookupSpec::new("inbox_cursor", &["peer", "channel"], "peer, applied_seq, chain").for_update();
@@ -86,7 +87,7 @@ pub(crate) async fn take_group(
     group: Vec<Arc<PeerBatch>>,
 ) -> Result<Vec<CommittedBatch>, TakeError> {
     let documents: Vec<IncomingDocument> = group.iter().flat_map(|batch| &batch.documents).cloned().collect();
-    if documents.len() >= LARGE_GROUP_DOCUMENTS {
+    if is_large(&group) {
         let group = group.clone();
         tokio::task::spawn_blocking(move || prepare_ahead(&group));
     }
@@ -137,24 +138,45 @@ pub(crate) async fn take_group(
         let blocks: Vec<&ArchiveBlock> = group.iter().filter_map(|batch| batch.block()).collect();
         archive::add_blocks(&mut writes, &blocks, now_ms).await?;
         writes.flush().await?;
-        // Hundreds of decoded receipts take a while to free, and the commit waits for the disk anyway.
-        let (result, ()) = join(transaction.commit(), async { drop((offered, documents, group)) }).await;
-        result?;
+        drop((offered, documents));
+        release_group(group);
+        transaction.commit().await?;
         return Ok(committed);
+    }
+}
+
+fn is_large(group: &[Arc<PeerBatch>]) -> bool {
+    group.iter().map(|batch| batch.documents.len()).sum::<usize>() >= LARGE_GROUP_DOCUMENTS
+}
+
+/// Hundreds of decoded receipts take a while to free, so another thread does it, and no commit or answer waits for that.
+pub(crate) fn release_group(group: Vec<Arc<PeerBatch>>) {
+    if is_large(&group) {
+        tokio::task::spawn_blocking(move || drop(group));
     }
 }
 
 /// Decodes and compresses while the transaction waits for the database. Nobody waits for this: the transaction does by
 /// itself what is not ready. It begins with the first document, so this begins with the last.
 fn prepare_ahead(group: &[Arc<PeerBatch>]) {
-    let backwards = group.iter().flat_map(|batch| &batch.documents).rev();
+    let backwards = giving_way(group.iter().flat_map(|batch| &batch.documents).rev());
     let readable = Vec::from_iter(backwards.filter(|document| document.decoded().is_ok()));
-    for document in readable {
+    for document in giving_way(readable.into_iter()) {
         document.stored_body();
     }
     for batch in group.iter().rev() {
         batch.block();
     }
+}
+
+/// With few processors, a thread of the transaction that wakes up would otherwise wait behind this one for milliseconds.
+fn giving_way<T>(documents: impl Iterator<Item = T>) -> impl Iterator<Item = T> {
+    documents.enumerate().map(|(index, document)| {
+        if index % DOCUMENTS_PER_TURN == 0 {
+            std::thread::yield_now();
+        }
+        document
+    })
 }
 
 /// Returns the indexes of each batch's documents among those of the whole group.

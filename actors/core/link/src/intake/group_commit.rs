@@ -20,7 +20,7 @@ use super::DocumentIntake;
 use crate::apply::{Apply, Peer};
 use crate::chain::ChainPosition;
 use crate::document::{BATCH_DOCUMENTS_MAX, NumberedDocument};
-use crate::inbox::group::{PeerBatch, take_group};
+use crate::inbox::group::{PeerBatch, release_group, take_group};
 use crate::inbox::{CommittedBatch, TakeError};
 
 /// Further batches wait in their sessions.
@@ -154,9 +154,12 @@ impl GroupWriter {
             }
             match self.try_commit(&part).await {
                 Ok(results) => {
+                    let mut batches = Vec::with_capacity(part.len());
                     for (waiting, committed) in part.into_iter().zip(results) {
                         waiting.answer.send(Ok(committed)).ok();
+                        batches.push(waiting.batch);
                     }
+                    release_group(batches);
                 }
                 Err(TakeError::Database(error @ (DbErr::ConnectionAcquire(_) | DbErr::Conn(_)))) => {
                     for waiting in part.into_iter().chain(parts.drain(..).flatten()) {
