@@ -138,7 +138,8 @@ impl ChainPorts for ChainMachines {
             let sold = backoffice::tills::sold_on(&self.database.reader, &store.code, store.day).await?;
 
             let mut trade_by_till = BTreeMap::new();
-            for state in &store.tills {
+            // The snapshot of a large chain may be half a minute old.
+            for state in &backoffice::tills::states_in(&self.database.reader, &store.code).await? {
                 let Some(number) = till_number(state.till) else { continue };
                 let sold = sold.get(&state.till).copied().unwrap_or_default();
                 let trade = TillTrade {

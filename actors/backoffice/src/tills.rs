@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use chrono::NaiveDate;
 use db::{QueryExt, SelectExt};
 use migrations::trade::till_state::{Column, Entity};
-use sea_orm::{DatabaseConnection, DbErr, EntityTrait, FromQueryResult, QueryOrder};
+use sea_orm::{ColumnTrait, DatabaseConnection, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder};
 
 use crate::days::TillDaySales;
 
@@ -14,6 +14,11 @@ pub use migrations::trade::till_state::Model as TillState;
 /// Reads all states in the order of store and till.
 pub async fn states(database: &DatabaseConnection) -> Result<Vec<TillState>, DbErr> {
     Entity::find().order_by_asc(Column::Store).order_by_asc(Column::Till).fetch_all(database).await
+}
+
+/// Reads the states of one store's tills, in no order.
+pub async fn states_in(database: &DatabaseConnection, store: &str) -> Result<Vec<TillState>, DbErr> {
+    Entity::find().filter(Column::Store.eq(store)).fetch_all(database).await
 }
 
 #[derive(FromQueryResult)]
