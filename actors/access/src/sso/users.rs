@@ -27,7 +27,7 @@ pub(crate) use migrations::access::sso_user::Model as SsoUser;
 const NAME_SUFFIX: &str = " (SSO)";
 const NAME_CHARS_MAX: usize = 60;
 const NAMESAKES_MAX: u32 = 100;
-const USERS_MAX: u64 = 50_000;
+const USERS_MAX: usize = 50_000;
 
 pub(crate) fn is_sso_name(name: &str) -> bool {
     name.ends_with(NAME_SUFFIX)
@@ -123,7 +123,8 @@ pub(super) async fn newcomer(
     subject: &str,
     wanted: &str,
 ) -> Result<SsoUser, SsoError> {
-    if Entity::find().fetch_count(db).await? >= USERS_MAX {
+    let names: Vec<String> = db::sql("SELECT name FROM sso_user", []).fetch_column(db).await?;
+    if names.len() >= USERS_MAX {
         return Err(SsoCause::TooManyPeople.with(USERS_MAX));
     }
     let is_kept = |letter: &char| letter.is_alphanumeric() || " .@_-+'’".contains(*letter);
@@ -131,7 +132,6 @@ pub(super) async fn newcomer(
     let stem = String::from_iter(wanted.chars().filter(is_kept).take(NAME_CHARS_MAX));
     let stem = Some(stem.trim()).filter(|stem| !stem.is_empty()).unwrap_or("?");
     // Names that differ only in their capitals would pass for one person in the log of changes.
-    let names: Vec<String> = db::sql("SELECT name FROM sso_user", []).fetch_column(db).await?;
     let taken = BTreeSet::from_iter(names.iter().map(|name| name.to_lowercase()));
     for nth in 1..=NAMESAKES_MAX {
         let name = if nth == 1 { format!("{stem}{NAME_SUFFIX}") } else { format!("{stem} {nth}{NAME_SUFFIX}") };
