@@ -124,6 +124,7 @@ impl MigratorTrait for ServerMigrator {
             Box::new(stock::m20270102_stock_sales_days::Migration),
             Box::new(dispatch::m20270102_plain_packs::Migration),
             Box::new(receipt_index::m20270102_packed_postings::Migration),
+            Box::new(stock::m20270102_stock_sales_packs::Migration),
         ]
     }
 }

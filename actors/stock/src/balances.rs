@@ -12,6 +12,7 @@ use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter, Que
 use web::sorting::TableSort;
 use web::table::SortDirection;
 
+use crate::ledger::later::LaterQuery;
 use crate::reports::CostMethod;
 use crate::rows::{KEYS_MAX, in_keys, in_stores, sum, values};
 
@@ -224,24 +225,12 @@ pub(crate) async fn rewind(
     at_ms: i64,
     method: CostMethod,
 ) -> Result<(), DbErr> {
-    let quantity = sum("quantity");
-    let value = sum(&format!("{method} + shortfall_{method}"));
-    for balances in balances.chunks_mut(KEYS_MAX) {
-        let codes = Vec::from_iter(balances.iter().map(|balance| balance.item.as_str()));
-        let mut filter = in_keys(db, "item", &codes);
-        filter.and("store = ?", store);
-        filter.and("at_ms > ?", at_ms);
-        let text = format!(
-            "SELECT item, {quantity} AS quantity, {value} AS value FROM stock_movement WHERE {} GROUP BY item",
-            filter.sql
-        );
-        let changes: Vec<ItemBalance> = db::sql(text, filter.values).fetch_rows(db).await?;
-        let changes = BTreeMap::from_iter(changes.iter().map(|change| (&change.item, change)));
-        for balance in balances {
-            if let Some(change) = changes.get(&balance.item) {
-                balance.quantity -= change.quantity;
-                balance.value -= change.value;
-            }
+    let codes = Vec::from_iter(balances.iter().map(|balance| balance.item.as_str()));
+    let changes = LaterQuery { store, method, ..LaterQuery::default() }.after(db, &codes, at_ms).await?;
+    for balance in balances {
+        if let Some(change) = changes.get(&balance.item) {
+            balance.quantity -= change.quantity;
+            balance.value -= change.value;
         }
     }
     Ok(())

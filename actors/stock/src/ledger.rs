@@ -3,8 +3,10 @@
 pub(crate) mod balance_cache;
 mod balance_rows;
 pub(crate) mod days;
+pub(crate) mod later;
 pub(crate) mod returns;
 pub(crate) mod revisions;
+pub(crate) mod sales_pack;
 mod stored;
 pub(crate) mod transit;
 mod writes;
@@ -21,16 +23,21 @@ use uuid::Uuid;
 use crate::StockTransaction;
 use crate::ports::StockLevel;
 use crate::rows::{KEYS_MAX, in_keys, unreadable, values};
-use crate::rules::{MovementEffect, MovementLink, MovementType, StockBalance, StockMovement, StockValue};
+use crate::rules::{
+    MovementEffect, MovementLink, MovementType, PositionalBalance, StockBalance, StockMovement, StockValue,
+};
 use balance_cache::CachedBalances;
 use balance_rows::{BalanceChange, BalanceColumns, EncodedBalance};
-use stored::{MovementTail, TailStart};
-pub(crate) use stored::{StoredMovement, booked_rank, newest_of_item, of_document};
+use sales_pack::{PlainSale, SalesPack};
+use stored::{ItemInStore, MovementTail, RowExtras, TailStart};
+pub(crate) use stored::{StoredMovement, booked_rank, has_receipts_before, newest_of_item, of_document};
 pub(crate) use writes::add_store;
 use writes::{LedgerWrites, StoreSumChanges};
 
 /// Every so many movements of an item carry the balance after them, from which a late one is folded in.
 const CHECKPOINT_INTERVAL: u64 = 32;
+/// Every so many get a row, even if they are plain sales. Longer packs would make each write of a balance dearer.
+const ROW_INTERVAL: u64 = CHECKPOINT_INTERVAL / 2;
 /// Tills of one store report in no order. Receipts that are later than this are logged as a revaluation.
 const LATE_MS: i64 = 3_600_000;
 /// A posting holds this many balances in memory.
@@ -180,7 +187,7 @@ impl<'a> LedgerPosting<'a> {
             }
         }
 
-        let starts = Vec::from_iter(overtaken.iter().map(|item| TailStart::of(item.new[0])));
+        let starts = Vec::from_iter(overtaken.iter().map(ItemMovements::tail_start));
         let tails = stored::since_checkpoints(db, &starts).await?;
         for (item, tail) in overtaken.into_iter().zip(tails) {
             self.fold(&mut ItemMovements { tail: Some(Box::new(tail)), ..item }).await?;
@@ -192,13 +199,21 @@ impl<'a> LedgerPosting<'a> {
     async fn tail(&self, item: &mut ItemMovements<'_>) -> Result<MovementTail, DbErr> {
         let db = &self.change.transaction;
         let new = item.new;
-        let start = TailStart::of(new[0]);
-        let mut tail = match item.tail.take() {
+        let may_cover = new.iter().any(|movement| movement.may_cover());
+        if item.late_by_ms.is_none() && (!may_cover || item.balance.short_since_ms().is_none()) {
+            let recent_sales = take(&mut item.recent_sales);
+            return Ok(MovementTail { balance: take(&mut item.balance), recent_sales, ..MovementTail::default() });
+        }
+
+        let read_ahead = item.tail.take();
+        let start = item.tail_start();
+        let mut tail = match read_ahead {
             Some(tail) => *tail,
             None if item.late_by_ms.is_some() => stored::since_checkpoint(db, start).await?,
-            None => MovementTail { balance: take(&mut item.balance), rows: Vec::new(), reversed: BTreeSet::new() },
+            // This balance is short, so the steps below replace it.
+            None => MovementTail { balance: item.balance.clone(), ..MovementTail::default() },
         };
-        if !new.iter().any(|movement| movement.may_cover()) && !tail.rows.iter().any(|row| row.movement.may_cover()) {
+        if !may_cover && !tail.rows.iter().any(|row| row.movement.may_cover()) {
             return Ok(tail);
         }
 
@@ -212,7 +227,7 @@ impl<'a> LedgerPosting<'a> {
     }
 
     async fn fold(&mut self, movements: &mut ItemMovements<'_>) -> Result<(), DbErr> {
-        let MovementTail { mut balance, rows, mut reversed } = self.tail(movements).await?;
+        let MovementTail { mut balance, mut recent_sales, rows, mut reversed } = self.tail(movements).await?;
         let ItemMovements { new, late_by_ms, .. } = *movements;
         let StockMovement { store, item, .. } = new[0];
         reversed.extend(
@@ -225,18 +240,13 @@ impl<'a> LedgerPosting<'a> {
 
         let mut revalued = 0_i64;
         let mut difference = StockValue::default();
-        for MergedMovement { movement, known } in all {
+        for next in all {
+            let MergedMovement { movement, known } = next;
             let effect = match late_costs.get(&movement.key) {
                 _ if is_void(movement) => balance.skip(movement),
                 Some(late) => balance.apply_ahead(movement, *late),
                 None => balance.apply(movement),
             };
-            let checkpoint = balance.movements.is_multiple_of(CHECKPOINT_INTERVAL).then(|| to_body(&balance));
-            if known
-                .is_some_and(|row| row.effect == effect && row.checkpoint == checkpoint && row.movement == *movement)
-            {
-                continue;
-            }
             let was = known.map(|known| known.effect);
             if let Some(was) = was.filter(|was| *was != effect && !is_void(movement)) {
                 revalued += 1;
@@ -245,11 +255,7 @@ impl<'a> LedgerPosting<'a> {
             if was != Some(effect) {
                 self.add_to_sums(movement, was, effect);
             }
-            let rows = &mut self.writes.movements;
-            match known {
-                Some(_) => rows.replace(movement, effect, checkpoint),
-                None => rows.add(movement, effect, checkpoint),
-            }
+            self.record_movement(next, effect, &balance, &mut recent_sales);
             for buffer in self.writes.buffers() {
                 if buffer.is_full() {
                     Box::pin(buffer.flush(&self.change.transaction)).await?;
@@ -274,7 +280,7 @@ impl<'a> LedgerPosting<'a> {
                 fifo.minor()
             ]);
         }
-        self.record_balance(movements, &balance);
+        self.record_balance(movements, &balance, recent_sales);
         Ok(())
     }
 
@@ -300,7 +306,30 @@ impl<'a> LedgerPosting<'a> {
         }
     }
 
-    fn record_balance(&mut self, movements: &ItemMovements<'_>, balance: &StockBalance) {
+    /// Adds a movement to `recent_sales`, or gives it a row that takes them over. A movement that has a row keeps it.
+    fn record_movement(
+        &mut self,
+        MergedMovement { movement, known }: MergedMovement<'_>,
+        effect: MovementEffect,
+        after: &StockBalance,
+        recent_sales: &mut SalesPack,
+    ) {
+        let stored_extras = known.and_then(|known| known.row.as_ref());
+        let needs_row = stored_extras.is_some() || after.movements.is_multiple_of(ROW_INTERVAL);
+        if !needs_row && let Some(sale) = PlainSale::of(movement, effect) {
+            return recent_sales.push(sale);
+        }
+
+        let checkpoint =
+            after.movements.is_multiple_of(CHECKPOINT_INTERVAL).then(|| to_body(&PositionalBalance(after)));
+        let extras = RowExtras { checkpoint, earlier_sales: take(recent_sales) };
+        let is_same = known.is_some_and(|known| known.effect == effect && known.movement == *movement);
+        if !is_same || stored_extras != Some(&extras) {
+            self.writes.movements.add(movement, effect, extras);
+        }
+    }
+
+    fn record_balance(&mut self, movements: &ItemMovements<'_>, balance: &StockBalance, recent_sales: SalesPack) {
         let ItemMovements { new, before, .. } = *movements;
         let StockMovement { store, item, .. } = new[0];
         let sums = self.writes.sums_of(store, self.change.closed);
@@ -313,7 +342,7 @@ impl<'a> LedgerPosting<'a> {
         }
         sums.replace_balance(item, &change);
 
-        let encoded = self.writes.balances.add(new[0], balance, &change);
+        let encoded = self.writes.balances.add(new[0], balance, recent_sales, &change);
         if let Some(known) = self.known.get_mut(store).filter(|_| self.cause.caches_balances()) {
             known.insert(item, encoded);
         }
@@ -338,6 +367,7 @@ struct ItemMovements<'a> {
     new: &'a [&'a StockMovement],
     /// The fold takes this stored balance, unless it must begin further back.
     balance: StockBalance,
+    recent_sales: SalesPack,
     before: BalanceColumns,
     /// The first new movement precedes the last stored one by this much. It is `None` if it follows that.
     late_by_ms: Option<i64>,
@@ -351,13 +381,20 @@ impl<'a> ItemMovements<'a> {
         let before = BalanceColumns::of(&balance, stored.map(|stored| stored.last_sales).unwrap_or_default());
         let late_by_ms =
             Some(balance.last_ms - new[0].key.at_ms).filter(|late_ms| balance.movements > 0 && *late_ms >= 0);
-        Ok(ItemMovements { new, balance, before, late_by_ms, tail: None })
+        let recent_sales = stored.map(|stored| stored.recent_sales.copy_with_room()).unwrap_or_default();
+        Ok(ItemMovements { new, balance, recent_sales, before, late_by_ms, tail: None })
+    }
+
+    fn tail_start(&self) -> TailStart<'_> {
+        let StockMovement { store, item, key, .. } = self.new[0];
+        TailStart { stocked: ItemInStore { store, item }, at_ms: key.at_ms, recent_sales: &self.recent_sales }
     }
 }
 
+#[derive(Clone, Copy)]
 struct MergedMovement<'a> {
     movement: &'a StockMovement,
-    /// This row has its key.
+    /// This stored one has its key.
     known: Option<&'a StoredMovement>,
 }
 

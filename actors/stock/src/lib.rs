@@ -70,6 +70,7 @@ use web::texts::{Language, Localizer, Texts};
 pub use crate::balances::{items_in_stock, on_hand};
 use crate::ledger::balance_cache::BalanceCache;
 pub use crate::ledger::days::day_sums_sql;
+pub use crate::ledger::sales_pack::{PlainSale, SalesPack};
 use crate::locks::LockScope;
 pub use crate::metrics::register_metrics;
 use crate::pages::StockBackend;

@@ -1,6 +1,6 @@
 //! Imports recipes from a table with a row for each ingredient.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use domain::quantity::Quantity;
 use domain::validation::{ValidationError, check_count};
@@ -115,7 +115,7 @@ impl RecipeImporter<'_> {
         let mut after = match changes.get(&product) {
             Some(change) => change.after.clone(),
             None => {
-                let stored = setup::recipes_of(reader, BTreeSet::from([product.as_str()])).await?;
+                let stored = setup::recipes_of(reader, vec![product.as_str()]).await?;
                 let before = stored.of(&product, i64::MAX).cloned();
                 let is_made_to_order = before.as_ref().is_none_or(|it| it.is_made_to_order || it.parts.is_empty());
                 let after = Recipe { is_made_to_order, yields: Quantity::ONE, parts: Vec::new() };

@@ -153,14 +153,14 @@ fn add_recipes(recipes: &mut Recipes, found: Vec<stock_recipe::Model>) -> Result
     Ok(())
 }
 
-/// Reads the recipes of these items and of their parts.
-pub(crate) async fn recipes_of(db: &dyn Executor, items: BTreeSet<&str>) -> Result<Recipes, DbErr> {
+/// Reads the recipes of these items, which may repeat, and of their parts.
+pub(crate) async fn recipes_of(db: &dyn Executor, items: Vec<&str>) -> Result<Recipes, DbErr> {
     let mut recipes = Recipes::default();
     if !has_recipes(db).await? {
         return Ok(recipes);
     }
 
-    let mut requested: BTreeSet<String> = items.into_iter().map(str::to_owned).collect();
+    let mut requested: BTreeSet<String> = BTreeSet::from_iter(items).into_iter().map(str::to_owned).collect();
     let mut pending = Vec::from_iter(requested.clone());
     for _ in 0..DEPTH_MAX {
         for items in Vec::from_iter(pending.iter().map(String::as_str)).chunks(KEYS_MAX) {
@@ -183,7 +183,7 @@ pub(crate) async fn recipes_of(db: &dyn Executor, items: BTreeSet<&str>) -> Resu
     Ok(recipes)
 }
 
-pub(crate) async fn has_recipes(db: &dyn Executor) -> Result<bool, DbErr> {
+async fn has_recipes(db: &dyn Executor) -> Result<bool, DbErr> {
     Ok(db::sql("SELECT item FROM stock_recipe LIMIT 1", []).fetch_value::<String>(db).await?.is_some())
 }
 

@@ -1,6 +1,6 @@
 //! Writes off the dishes that a restaurant made and did not sell.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use domain::dish::DishFacts;
 use domain::ids::StoreId;
@@ -64,7 +64,7 @@ impl Stock {
     /// Returns what a sale of the dishes would have taken, by the recipes of that time.
     async fn stocked_parts(&self, wasted: &WastedDishes) -> Result<Vec<DocumentLine>, DbErr> {
         let db = &self.database.reader;
-        let dishes = BTreeSet::from_iter(wasted.goods.iter().map(|item| item.code.as_str()));
+        let dishes = Vec::from_iter(wasted.goods.iter().map(|item| item.code.as_str()));
         let recipes = setup::recipes_of(db, dishes).await?;
         let mut parts = BTreeMap::<String, Quantity>::new();
         for WastedItem { code, quantity, dish } in &wasted.goods {

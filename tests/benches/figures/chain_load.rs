@@ -202,7 +202,7 @@ async fn check_followers(office: &LoadedOffice, sink: &WebhookSink, sent: &SentT
         if unposted + unsent == 0 { Ok(()) } else { Err(format!("{unposted} are not posted, and {unsent} not sent")) }
     };
     harness::eventually("stock and the webhook", 5 * PATIENCE, SAMPLE_INTERVAL, caught_up).await;
-    office.assert_total("COUNT(*) FROM stock_movement WHERE till > 0", sent.lines).await;
+    assert_eq!(sandbox::movements::count_by_tills(&office.database).await, sent.lines, "each line is a movement");
     office.assert_total(&format!("SUM(sold) FROM {} AS days", stock::day_sums_sql("TRUE")), sent.lines * 1_000).await;
     office.assert_total("SUM(given) FROM sales_promotion", sent.discounts_minor).await;
     assert_eq!(sink.received(), sent.receipts, "the webhook gets each receipt once");

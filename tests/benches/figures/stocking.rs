@@ -16,6 +16,7 @@ use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
 use link::apply::{Apply, Peer, PeerRole};
 use link::chain::ChainPosition;
 use sandbox::books::{Books, Moment, assert_same, document, pieces, receipt};
+use sandbox::movements::{self, BookedMovement};
 use sandbox::{model, retail};
 use sea_orm::Value;
 use stock::sales::follower::{ROUND_PAUSE, SalesFollower};
@@ -53,13 +54,13 @@ fn delivery(store: &str, items: impl Iterator<Item = String>) -> StockDocument {
 async fn take_backlog(keeps_stock: bool) -> (Duration, Duration) {
     let folder = tempfile::tempdir().expect("a folder");
     let codes = || (0..5_000).map(|item| format!("{item:05}"));
-    let till_state = Books::open(folder.path(), start() + Days::new(365), codes()).await;
+    let books = Books::open(folder.path(), start() + Days::new(365), codes()).await;
     let mut place = ChainPosition::default();
     let mut number = 0;
     let batches: Vec<_> = (0..BATCHES).map(|_| (place, ledger::batch(&mut place, &mut number))).collect();
-    let stock = till_state.stock.clone();
+    let stock = books.stock.clone();
     if keeps_stock {
-        till_state.enter(delivery("S1", codes())).await;
+        books.enter(delivery("S1", codes())).await;
     }
     let sales = SalesFollower::new(stock, PartitionShare::always_whole());
     let plain: Arc<dyn Apply> = Arc::new(TradeLedger::new(false));
@@ -76,13 +77,13 @@ async fn take_backlog(keeps_stock: bool) -> (Duration, Duration) {
     let began = Instant::now();
     for (before, batch) in &batches {
         apply.ready().await;
-        link::inbox::take(&till_state.database, &*apply, &peer, *before, batch).await.expect("taken");
+        link::inbox::take(&books.database, &*apply, &peer, *before, batch).await.expect("taken");
     }
     let taken = began.elapsed();
-    till_state.stock.catch_up().await.expect("posted");
+    books.stock.catch_up().await.expect("posted");
     follower.inspect(|follower| follower.abort());
-    let sold = till_state.rows::<i64>("SELECT COUNT(*) FROM stock_movement WHERE till > 0").await;
-    assert_eq!(sold[0].unsigned_abs(), if keeps_stock { number * 10 } else { 0 });
+    let sold = movements::count_by_tills(&books.database).await;
+    assert_eq!(sold, if keeps_stock { number * 10 } else { 0 });
     (taken, began.elapsed() - taken)
 }
 
@@ -119,7 +120,7 @@ async fn growth(table: &mut Table) {
     for days in [60, 600] {
         let folder = tempfile::tempdir().expect("a folder");
         let codes = || (0..300).map(|item| format!("{item:05}"));
-        let till_state = Books::open(folder.path(), start() + Days::new(days), codes()).await;
+        let books = Books::open(folder.path(), start() + Days::new(days), codes()).await;
         for day in 0..days {
             let at = start() + Days::new(day);
             let mut delivery = StockDocument {
@@ -127,19 +128,19 @@ async fn growth(table: &mut Table) {
                 ..delivery("S1", codes().skip(usize::try_from(day % 5).expect("small")).step_by(5))
             };
             delivery.lines.iter_mut().for_each(|line| line.quantity = pieces(5));
-            till_state.enter(delivery).await;
+            books.enter(delivery).await;
             let sale = |nth: u64| {
                 let lines = [0, 1, 2]
                     .map(|line| (format!("{:05}", (nth * 7 + line * 101) % 300), pieces(1), Money::from_minor(100)));
                 let at = at + TimeDelta::minutes(i64::try_from(nth).expect("small"));
                 receipt(("S1", 1 + u32::from(nth % 2 == 1), day * 50 + nth / 2 + 1), at, false, &lines)
             };
-            till_state.take(&(0..100).map(sale).collect::<Vec<_>>()).await;
-            till_state.stock.catch_up().await.expect("posted");
+            books.take(&(0..100).map(sale).collect::<Vec<_>>()).await;
+            books.stock.catch_up().await.expect("posted");
         }
         let _turn = Turn::take();
         let began = Instant::now();
-        assert_eq!(till_state.stock.rebuild().await.expect("rebuilt").1, 0);
+        assert_eq!(books.stock.rebuild().await.expect("rebuilt").1, 0);
         took.push(began.elapsed().as_secs_f64());
     }
     table.row(
@@ -171,29 +172,28 @@ async fn real_sales(table: &mut Table, data: &Path) {
     ];
     let folder = tempfile::tempdir().expect("a folder");
     let retail = retail::load(data);
-    let till_state = Books::open(folder.path(), retail.end(), retail.items.clone()).await;
+    let books = Books::open(folder.path(), retail.end(), retail.items.clone()).await;
     let turn = Turn::take();
-    let played = retail.play(&till_state).await;
+    let played = retail.play(&books).await;
     drop(turn);
     let expected = model::history(retail.events());
-    assert_same(&till_state.history().await, &expected, "as it came");
+    assert_same(&books.history().await, &expected, "as it came");
     let turn = Turn::take();
     let began = Instant::now();
-    let (balances, differed) = till_state.stock.rebuild().await.expect("rebuilt");
+    let (balances, differed) = books.stock.rebuild().await.expect("rebuilt");
     let rebuilt = began.elapsed();
     drop(turn);
-    assert_same(&till_state.history().await, &expected, "rebuilt");
+    assert_same(&books.history().await, &expected, "rebuilt");
 
-    type Row = (String, String, i64, i64, i64, i64, String, chrono::NaiveDate, i64, i64, i64);
-    let text = "SELECT store, item, at_ms, till, number, line, kind, day, quantity, average, fifo FROM stock_movement ORDER BY at_ms";
-    let movements = till_state.rows::<Row>(text).await;
+    let movements = movements::all(&books.database).await;
     let bare = scratch::open(folder.path(), "bare.sqlite").await;
     let _turn = Turn::take();
     let began = Instant::now();
     // As many rows as 500 receipts have.
     for some in movements.chunks(10_000) {
-        let row = |it: &Row| -> [Value; 16] {
-            let (store, item, at_ms, till, number, line, kind, day, quantity, average, fifo) = it.clone();
+        let row = |it: &BookedMovement| -> [Value; 16] {
+            let BookedMovement { store, item, at_ms, till, number, line, kind, day, quantity, average, fifo } =
+                it.clone();
             [
                 store.into(),
                 item.into(),
@@ -226,7 +226,7 @@ async fn real_sales(table: &mut Table, data: &Path) {
     }
     let items = retail.items.len();
     let receipts = retail.receipts.len();
-    let stores = till_state.rows::<String>("SELECT store FROM stock_store").await.len();
+    let stores = books.rows::<String>("SELECT store FROM stock_store").await.len();
     table.note(format!(
         "{receipts} receipts, {items} items, {stores} stores, {} movements: all equal the model",
         movements.len()
@@ -238,15 +238,15 @@ async fn pages(table: &mut Table) {
     let folder = tempfile::tempdir().expect("a folder");
     let hq = visits::office(folder.path()).await;
     let codes = |count: usize| (0..count).map(|item| format!("{item:06}"));
-    let till_state = Books::on(hq.node.database().clone(), start(), codes(100_000)).await;
+    let books = Books::on(hq.node.database().clone(), start(), codes(100_000)).await;
     let began = Instant::now();
-    till_state.enter(delivery("S0", codes(100_000))).await;
+    books.enter(delivery("S0", codes(100_000))).await;
     table.note(format!(
         "a catalogue of 100,000 items is indexed, and a document with all of them posted, in {:.1} s",
         began.elapsed().as_secs_f64()
     ));
     for store in 1..1_000 {
-        till_state.enter(delivery(&format!("S{store}"), codes(1_000))).await;
+        books.enter(delivery(&format!("S{store}"), codes(1_000))).await;
     }
     let list = "SELECT item, quantity, average FROM stock_balance WHERE store = 'S0' ORDER BY item";
     let of_item = "SELECT store, quantity, average FROM stock_balance WHERE item = '000500' AND store IN (SELECT store FROM stock_store)";

@@ -26,6 +26,8 @@ use serde_json::json;
 use stock::Stock;
 use stock::suppliers::Supplier;
 
+use crate::movements::{self, BookedMovement};
+
 pub type Moment = DateTime<FixedOffset>;
 /// Quantity in thousandths, and value in minor units by the average and by FIFO.
 pub type Held = [i64; 3];
@@ -158,10 +160,8 @@ impl Books {
 
     /// From the movements, once balances, stores and the sums of days were found to agree with them.
     pub async fn history(&self) -> History {
-        type Row = (String, String, i64, i64, i64, i64);
-        let text = "SELECT store, item, at_ms, quantity, average + shortfall_average, fifo + shortfall_fifo FROM stock_movement ORDER BY at_ms";
         let mut history = History::new();
-        for (store, item, at_ms, quantity, average, fifo) in self.rows::<Row>(text).await {
+        for BookedMovement { store, item, at_ms, quantity, average, fifo, .. } in movements::all(&self.database).await {
             let steps = history.entry((store, item)).or_default();
             let held = steps.last().map(|step| step.1).unwrap_or_default();
             add_step(steps, at_ms, [held[0] + quantity, held[1] + average, held[2] + fifo]);

@@ -14,6 +14,7 @@ pub mod linked_store;
 pub mod mailbox;
 pub mod management;
 pub mod model;
+pub mod movements;
 pub mod office;
 pub mod online_house;
 pub mod paper;

@@ -3,14 +3,16 @@
 
 use std::collections::BTreeMap;
 
-use db::{Executor, QueryExt};
+use db::Executor;
 use domain::money::Money;
 use domain::stock::document::{StockDocument, StockDocumentKind};
 use domain::validation::ValidationError;
 use domain::{require, validation_error};
 
 use super::{answers, queries};
-use crate::rows::{KEYS_MAX, in_keys};
+use crate::ledger;
+use crate::ledger::later::LaterQuery;
+use crate::rows::KEYS_MAX;
 use crate::rules::landed_cost::ChargeableGoods;
 use crate::{StockError, StockTransaction};
 
@@ -80,15 +82,16 @@ fn check_amounts(
 pub(super) async fn check_in_stock(change: &StockTransaction, document: &StockDocument) -> Result<(), StockError> {
     let db = &change.transaction;
     let items = Vec::from_iter(document.quantities().into_keys());
+    let at_ms = document.at.unwrap_or(change.now).timestamp_millis();
+    let query = LaterQuery { store: &document.store, ..LaterQuery::default() };
     for items in items.chunks(KEYS_MAX) {
-        let mut filter = in_keys(db, "item", items);
-        filter.and("store = ?", document.store.as_str());
-        filter.and("at_ms <= ?", document.at.unwrap_or(change.now).timestamp_millis());
-        let text =
-            format!("SELECT item FROM stock_movement WHERE {} GROUP BY item HAVING SUM(quantity) > 0", filter.sql);
-        let stocked: Vec<String> = db::sql(text, filter.values).fetch_column(db).await?;
-        if let Some(item) = items.iter().find(|item| !stocked.iter().any(|stocked| stocked == *item)) {
-            return Err(validation_error!("", "bad-none-in-stock", given = item).into());
+        let balances = ledger::balances(db, &document.store, items.to_vec()).await?;
+        let later = query.after(db, items, at_ms).await?;
+        for item in items {
+            let on_hand = balances.get(*item).map_or(0, |balance| balance.quantity().thousandths());
+            if on_hand <= later.get(*item).map_or(0, |later| later.quantity) {
+                return Err(validation_error!("", "bad-none-in-stock", given = item).into());
+            }
         }
     }
     Ok(())

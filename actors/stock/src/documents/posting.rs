@@ -150,7 +150,7 @@ async fn complete_lines(
     // Goods that have left the catalogue may still be in stock.
     let delisted = codes.iter().copied().filter(|code| !items.contains_key(*code)).collect();
     let stocked = ledger::balances(transaction, &document.store, delisted).await?;
-    let recipes = setup::recipes_of(transaction, codes).await?;
+    let recipes = setup::recipes_of(transaction, Vec::from_iter(codes)).await?;
     let tax = read_tax_rules(transaction, Some(&document.store)).await?;
 
     let kind = document.kind;
@@ -305,8 +305,7 @@ async fn postpone_stock_start(change: &StockTransaction, reversed: &StockDocumen
     let next_ms: Option<i64> = db::sql(next, values![store]).fetch_value(transaction).await?;
     set_kept_since(store, next_ms).execute(transaction).await?;
 
-    let earlier = "SELECT number FROM stock_movement WHERE store = $1 AND till > 0 AND at_ms < $2 LIMIT 1";
-    if db::sql(earlier, values![store, next_ms.unwrap_or(i64::MAX)]).fetch_value::<i64>(transaction).await?.is_some() {
+    if ledger::has_receipts_before(transaction, store, next_ms.unwrap_or(i64::MAX)).await? {
         // A rebuild is rare, so its deeply nested future is kept out of that of every posting.
         Box::pin(crate::rebuild::compute(change, Some(store))).await?;
     }

@@ -14,8 +14,9 @@ use sea_orm::{DbErr, FromQueryResult};
 
 use super::queries;
 use crate::ledger;
+use crate::ledger::later::{LaterMovements, LaterQuery};
 use crate::reports::CostMethod;
-use crate::rows::{KEYS_MAX, sum, values};
+use crate::rows::{KEYS_MAX, values};
 use crate::rules::document::{original_id, takes_goods_out};
 use crate::rules::{StockBalance, movements};
 
@@ -65,18 +66,6 @@ impl ItemLines {
     }
 }
 
-/// The sums of the movements that follow a moment. Quantities are in thousandths, and the value in minor units.
-#[derive(Default, FromQueryResult)]
-struct LaterMovements {
-    item: String,
-    movements: i64,
-    quantity: i64,
-    in_place: i64,
-    /// Tills made this part of `in_place`.
-    by_tills: i64,
-    value: i64,
-}
-
 /// An item's stock at a past moment is its balance without the later movements.
 struct PastStock {
     balance: StockBalance,
@@ -87,10 +76,6 @@ struct PastStock {
 }
 
 impl PastStock {
-    fn in_place(&self, place: &str) -> Quantity {
-        self.balance.places.get(place).copied().unwrap_or_default() - Quantity::from_thousandths(self.later.in_place)
-    }
-
     /// Sales are compared apart from the sum, because a delivery of as many goods does not make up for them.
     fn book_before_moves(&self, book: Quantity) -> Option<Quantity> {
         let since_first = self.since_first.as_ref()?;
@@ -121,7 +106,7 @@ impl PastStock {
     }
 
     fn review(&self, draft: &StockDocument, lines: &ItemLines) -> ItemReview {
-        let book = self.in_place(&draft.place);
+        let book = self.later.stock_before(&self.balance, &draft.place);
         if draft.kind != StockDocumentKind::Count {
             return ItemReview {
                 book,
@@ -180,8 +165,9 @@ pub(crate) async fn of_draft(
 
     let last_moments = by_item.iter().map(|(item, lines)| (*item, lines.at_ms)).collect();
     let first_moments = by_item.iter().filter_map(|(item, lines)| Some((*item, lines.earlier_ms()?))).collect();
-    let mut since_last = movements_since(db, draft, &last_moments, method).await?;
-    let mut since_first = movements_since(db, draft, &first_moments, method).await?;
+    let later = LaterQuery { method, first_document: original_id(draft), ..later_than(draft) };
+    let mut since_last = later.since(db, &last_moments).await?;
+    let mut since_first = later.since(db, &first_moments).await?;
     for items in Vec::from_iter(by_item).chunks(KEYS_MAX) {
         let mut balances = ledger::balances(db, &draft.store, items.iter().map(|(item, _)| *item).collect()).await?;
         for (item, lines) in items {
@@ -197,93 +183,8 @@ pub(crate) async fn of_draft(
     Ok(review)
 }
 
-impl LaterMovements {
-    fn add(&mut self, other: &LaterMovements) {
-        self.movements += other.movements;
-        self.quantity += other.quantity;
-        self.in_place += other.in_place;
-        self.by_tills += other.by_tills;
-        self.value += other.value;
-    }
-}
-
-/// Adds up, by item, all that its balance has and its stock at the given moment had not.
-async fn movements_since(
-    db: &dyn Executor,
-    draft: &StockDocument,
-    moments_ms: &BTreeMap<&str, i64>,
-    method: CostMethod,
-) -> Result<BTreeMap<String, LaterMovements>, DbErr> {
-    let mut sums = replaced_movements(db, draft, moments_ms, method).await?;
-    for items in Vec::from_iter(moments_ms.iter().map(|(item, at_ms)| (*item, *at_ms))).chunks(KEYS_MAX) {
-        for later in later_movements(db, draft, items, method).await? {
-            sums.entry(later.item.clone()).or_default().add(&later);
-        }
-    }
-    Ok(sums)
-}
-
-/// Adds up, by item, the movements that come after the draft's own in the ledger's order.
-async fn later_movements(
-    db: &dyn Executor,
-    draft: &StockDocument,
-    items: &[(&str, i64)],
-    method: CostMethod,
-) -> Result<Vec<LaterMovements>, DbErr> {
-    let mut moments = String::new();
-    bulk::places(&mut moments, db.backend(), items.len(), 2);
-    let values = items.iter().flat_map(|(item, at_ms)| values![*item, *at_ms]).collect();
-    let mut filter = SqlFilter { sql: "m.item = w.item AND m.at_ms >= w.at_ms".to_owned(), values };
-    let place = filter.bind(draft.place.as_str());
-    filter.and("m.store = ?", draft.store.as_str());
-    filter.and("m.at_ms > w.at_ms OR m.till > 0 OR m.number >= ?", original_id(draft));
-
-    let quantity = sum("m.quantity");
-    let in_place = sum(&format!("CASE WHEN m.place = {place} THEN m.quantity ELSE 0 END"));
-    let by_tills = sum(&format!("CASE WHEN m.place = {place} AND m.till > 0 THEN m.quantity ELSE 0 END"));
-    let value = sum(&format!("m.{method} + m.shortfall_{method}"));
-    // A cross join makes SQLite look up the movements of each item, and not the other way round.
-    let text = format!(
-        "WITH w (item, at_ms) AS ({moments}) \
-         SELECT w.item AS item, COUNT(*) AS movements, {quantity} AS quantity, {in_place} AS in_place, \
-         {by_tills} AS by_tills, {value} AS value FROM w CROSS JOIN stock_movement m WHERE {} GROUP BY w.item",
-        filter.sql
-    );
-    db::sql(text, filter.values).fetch_rows(db).await
-}
-
-/// A correction with a later time must not count the document that it replaces either.
-async fn replaced_movements(
-    db: &dyn Executor,
-    draft: &StockDocument,
-    moments_ms: &BTreeMap<&str, i64>,
-    method: CostMethod,
-) -> Result<BTreeMap<String, LaterMovements>, DbErr> {
-    let mut sums = BTreeMap::<String, LaterMovements>::new();
-    if draft.replaces == 0 || moments_ms.is_empty() {
-        return Ok(sums);
-    }
-    for row in ledger::of_document(db, draft.replaces).await? {
-        let movement = row.movement;
-        if moments_ms.get(movement.item.as_str()).is_some_and(|at_ms| movement.key.at_ms < *at_ms) {
-            let quantity = row.effect.quantity.thousandths();
-            let in_place = if movement.place == draft.place { quantity } else { 0 };
-            let value = method.of(row.effect.total()).minor();
-            let one = LaterMovements { item: String::new(), movements: 1, quantity, in_place, by_tills: 0, value };
-            sums.entry(movement.item).or_default().add(&one);
-        }
-    }
-    Ok(sums)
-}
-
-/// An item's stock in a place while it was being counted, in thousandths.
-#[derive(FromQueryResult)]
-struct StockDuringCount {
-    item: String,
-    at_start: i64,
-    at_end: i64,
-    /// Documents brought this much in between.
-    brought: i64,
+fn later_than(draft: &StockDocument) -> LaterQuery<'_> {
+    LaterQuery { store: &draft.store, place: &draft.place, replaced: draft.replaces, ..LaterQuery::default() }
 }
 
 /// A full count says that whatever it does not list was gone when the counting ended. Returns lines that say so.
@@ -298,28 +199,27 @@ pub(super) async fn uncounted(
     let first = count.lines.iter().min_by_key(|line| moment_ms(count, line, now)).unwrap_or(&undated);
     let last = count.lines.iter().max_by_key(|line| moment_ms(count, line, now)).unwrap_or(&undated);
 
-    let at_start = sum("CASE WHEN at_ms <= $3 THEN quantity ELSE 0 END");
-    let at_end = sum("quantity");
-    let brought = sum("CASE WHEN at_ms > $3 AND till = 0 AND quantity > 0 THEN quantity ELSE 0 END");
-    let text = format!(
-        "SELECT item, {at_start} AS at_start, {at_end} AS at_end, {brought} AS brought FROM stock_movement \
-         WHERE store = $1 AND place = $2 AND at_ms <= $4 AND (till > 0 OR number <> $5) \
-         GROUP BY item HAVING {at_start} <> 0 OR {at_end} <> 0 ORDER BY item"
-    );
-    let start_ms = moment_ms(count, first, now);
-    let values = values![&count.store, &count.place, start_ms, moment_ms(count, last, now), count.replaces];
-    let in_stock: Vec<StockDuringCount> = db::sql(text, values).fetch_rows(db).await?;
-
     let counted = BTreeSet::from_iter(count.lines.iter().map(|line| line.item.as_str()));
+    let select = db::sql("SELECT item FROM stock_balance WHERE store = $1 ORDER BY item", values![&count.store]);
+    let known: Vec<String> = select.fetch_column(db).await?;
+    let items = Vec::from_iter(known.iter().map(String::as_str).filter(|item| !counted.contains(item)));
+    let mut after_start = later_than(count).after(db, &items, moment_ms(count, first, now)).await?;
+    let mut after_end = later_than(count).after(db, &items, moment_ms(count, last, now)).await?;
+
     let mut lines = Vec::new();
-    for stock in in_stock.into_iter().filter(|stock| !counted.contains(stock.item.as_str())) {
-        let (moment, quantity) = if stock.brought > 0 { (first, stock.at_start) } else { (last, stock.at_end) };
-        if quantity != 0 {
-            lines.push(DocumentLine {
-                counted_ms: moment.counted_ms,
-                counted_offset_s: moment.counted_offset_s,
-                ..DocumentLine::new(stock.item, Quantity::ZERO)
-            });
+    for items in items.chunks(KEYS_MAX) {
+        for (item, balance) in ledger::balances(db, &count.store, items.to_vec()).await? {
+            let after_start = after_start.remove(&item).unwrap_or_default();
+            let after_end = after_end.remove(&item).unwrap_or_default();
+            let (moment, later) =
+                if after_start.brought > after_end.brought { (first, after_start) } else { (last, after_end) };
+            if !later.stock_before(&balance, &count.place).is_zero() {
+                lines.push(DocumentLine {
+                    counted_ms: moment.counted_ms,
+                    counted_offset_s: moment.counted_offset_s,
+                    ..DocumentLine::new(item, Quantity::ZERO)
+                });
+            }
         }
     }
     Ok(lines)

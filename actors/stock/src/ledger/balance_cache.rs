@@ -11,16 +11,16 @@ use hashbrown::HashMap;
 use super::balance_rows::EncodedBalance;
 use super::revisions::StoreVersion;
 
-/// This is room for nearly a million ordinary balances.
+/// This is room for half a million ordinary balances.
 const CACHE_BYTES_MAX: usize = 256 << 20;
-/// A balance takes about this much besides its body, in a table that is two thirds full.
-const ENTRY_BYTES: usize = 220;
+/// A balance takes about this much besides its body and its sales, in a table that is two thirds full.
+const ENTRY_BYTES: usize = 270;
 
 /// Some balances of one store, by item.
 #[derive(Default)]
 pub(super) struct CachedBalances {
     pub(super) version: StoreVersion,
-    /// Most of the time goes into waiting for memory, so an ordinary entry points nowhere else.
+    /// Most of the time goes into waiting for memory, so an ordinary entry holds its code and its body itself.
     items: HashMap<CompactString, EncodedBalance>,
     bytes: usize,
 }
@@ -31,9 +31,9 @@ impl CachedBalances {
     }
 
     pub(super) fn insert(&mut self, item: &str, balance: EncodedBalance) {
-        self.bytes += balance.body.len();
+        self.bytes += balance.size();
         match self.items.insert(item.into(), balance) {
-            Some(old) => self.bytes -= old.body.len(),
+            Some(old) => self.bytes -= old.size(),
             None => self.bytes += ENTRY_BYTES,
         }
     }

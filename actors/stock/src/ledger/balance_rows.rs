@@ -1,4 +1,4 @@
-//! A balance as a row: its figures for queries, its whole state, and the sums of its last day of sales.
+//! A balance as a row: its figures for queries, its whole state, its recent sales, and the sums of its last day of sales.
 
 use chrono::NaiveDate;
 use db::Executor;
@@ -11,6 +11,7 @@ use sea_orm::DbErr;
 use smallvec::SmallVec;
 
 use super::days::{DaySums, LastSales};
+use super::sales_pack::SalesPack;
 use crate::rows::{unreadable, values};
 use crate::rules::{PositionalBalance, StockBalance, StockMovement, StockValue};
 
@@ -18,9 +19,9 @@ use crate::rules::{PositionalBalance, StockBalance, StockMovement, StockValue};
 const FURTHER_SALE: BulkStatement = BulkStatement::Custom {
     text: "UPDATE stock_balance SET quantity = quantity + column3, average = average + column4, fifo = fifo + column5, \
            day_quantity = day_quantity + column3, day_average = day_average + column4, day_fifo = day_fifo + column5, \
-           day_sold = day_sold - column3, day_revenue = column6, idle_since_ms = column7, balance = column8 \
-           FROM ({rows}) AS sale WHERE store = column1 AND item = column2",
-    width: 8,
+           day_sold = day_sold - column3, day_revenue = column6, idle_since_ms = column7, balance = column8, \
+           recent_sales = column9 FROM ({rows}) AS sale WHERE store = column1 AND item = column2",
+    width: 9,
 };
 const BALANCE: UpsertSpec = UpsertSpec {
     key: &["store", "item"],
@@ -37,6 +38,7 @@ const BALANCE: UpsertSpec = UpsertSpec {
         "day_fifo",
         "day_sold",
         "day_revenue",
+        "recent_sales",
     ],
     ..UpsertSpec::new("stock_balance", &[])
 };
@@ -46,11 +48,17 @@ const INLINE_BODY_BYTES: usize = 111;
 
 /// A posting goes on from this. Decoded, it would take five times the memory.
 pub(super) struct EncodedBalance {
-    pub(super) body: SmallVec<[u8; INLINE_BODY_BYTES]>,
+    body: SmallVec<[u8; INLINE_BODY_BYTES]>,
+    pub(super) recent_sales: SalesPack,
     pub(super) last_sales: LastSales,
 }
 
 impl EncodedBalance {
+    /// Counts the bytes that differ from one balance to another.
+    pub(super) fn size(&self) -> usize {
+        self.body.len() + self.recent_sales.bytes().len()
+    }
+
     pub(super) fn decode(&self) -> Result<StockBalance, DbErr> {
         from_body(&self.body).map_err(unreadable)
     }
@@ -121,21 +129,24 @@ impl BalanceWrites {
         &mut self,
         movement: &StockMovement,
         balance: &StockBalance,
+        recent_sales: SalesPack,
         change: &BalanceChange,
     ) -> EncodedBalance {
         let StockMovement { store, item, .. } = movement;
         let BalanceColumns { quantity, value, expires, last_sales } = change.after;
         let body = to_body(&PositionalBalance(balance));
-        let encoded = EncodedBalance { body: SmallVec::from_slice(&body), last_sales };
+        let encoded = EncodedBalance { body: SmallVec::from_slice(&body), recent_sales, last_sales };
         if change.is_further_sale() {
             let StockValue { average, fifo } = change.value();
             let rows = self.further_sales.text(store).text(item);
             rows.integers(&[change.quantity().thousandths(), average.minor(), fifo.minor()]);
             rows.integers(&[last_sales.sums.revenue.minor(), balance.idle_since_ms]).value(body);
+            rows.value(encoded.recent_sales.bytes());
         } else {
             let rows = self.others.text(store).text(item);
             rows.integers(&[quantity.thousandths(), value.average.minor(), value.fifo.minor(), balance.idle_since_ms]);
             rows.value(expires).value(body).value(last_sales.day).integers(&last_sales.sums.columns());
+            rows.value(encoded.recent_sales.bytes());
         }
         encoded
     }
@@ -150,6 +161,7 @@ db::positional_row! {
         day_fifo: i64,
         day_sold: i64,
         day_revenue: i64,
+        recent_sales: Option<Vec<u8>>,
     }
 }
 
@@ -161,7 +173,11 @@ impl From<EncodedBalanceRow> for EncodedBalance {
             sold: Quantity::from_thousandths(row.day_sold),
             revenue: Money::from_minor(row.day_revenue),
         };
-        EncodedBalance { body: row.balance.into(), last_sales: LastSales { day: row.sales_day, sums } }
+        EncodedBalance {
+            body: row.balance.into(),
+            recent_sales: SalesPack::from_column(row.recent_sales),
+            last_sales: LastSales { day: row.sales_day, sums },
+        }
     }
 }
 

@@ -1,4 +1,4 @@
-//! A movement as a row: its facts, its effect, and now and then the balance after it.
+//! A movement as a row: its facts, its effect, the plain sales before it, and now and then the balance after it.
 
 use std::collections::BTreeSet;
 
@@ -13,18 +13,12 @@ use sea_orm::{DbErr, FromQueryResult, Value};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
+use super::sales_pack::{PlainSale, SalesPack};
 use crate::rows::{from_json, to_json, unreadable, values};
 use crate::rules::{
     ExpiryLots, MovementEffect, MovementKey, MovementLink, MovementType, StockBalance, StockMovement, StockValue,
 };
 
-/// Nearly all movements are such. They need no check for a conflict, and few values.
-const PLAIN_SALE: BulkStatement = BulkStatement::Custom {
-    text: "INSERT INTO stock_movement (store, item, at_ms, till, number, line, day, about, quantity, average, fifo, \
-           given, kind, place, shortfall_average, shortfall_fifo) \
-           SELECT sale.*, column9, 'sale', '', 0, 0 FROM ({rows}) AS sale",
-    width: 11,
-};
 const MOVEMENT: UpsertSpec = UpsertSpec {
     key: &["store", "item", "at_ms", "till", "number", "line"],
     replace: &[
@@ -37,6 +31,7 @@ const MOVEMENT: UpsertSpec = UpsertSpec {
         "shortfall_fifo",
         "balance",
         "details",
+        "earlier_sales",
     ],
     ..UpsertSpec::new("stock_movement", &["kind", "day", "place", "given", "about", "expires"])
 };
@@ -45,7 +40,16 @@ const MOVEMENT: UpsertSpec = UpsertSpec {
 pub(crate) struct StoredMovement {
     pub(crate) movement: StockMovement,
     pub(crate) effect: MovementEffect,
+    /// It is `None` for a sale in a pack.
+    pub(super) row: Option<RowExtras>,
+}
+
+/// The row of a movement carries these besides.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct RowExtras {
+    /// This is the balance after the movement.
     pub(super) checkpoint: Option<Vec<u8>>,
+    pub(super) earlier_sales: SalesPack,
 }
 
 /// Few movements have any of these, so they share one column of JSON, which is NULL for all others.
@@ -88,6 +92,7 @@ db::positional_row! {
         shortfall_fifo: i64,
         balance: Option<Vec<u8>>,
         details: Option<String>,
+        earlier_sales: Option<Vec<u8>>,
     }
 }
 
@@ -101,52 +106,28 @@ struct DocumentMovementRow {
 
 /// These rows wait to be written.
 pub(super) struct MovementWrites {
-    pub(super) plain_sales: RowBuffer,
-    pub(super) others: RowBuffer,
+    pub(super) rows: RowBuffer,
 }
 
 impl Default for MovementWrites {
     fn default() -> MovementWrites {
-        MovementWrites {
-            plain_sales: RowBuffer::new(PLAIN_SALE),
-            others: RowBuffer::new(BulkStatement::Upsert(&MOVEMENT)),
-        }
+        MovementWrites { rows: RowBuffer::new(BulkStatement::Upsert(&MOVEMENT)) }
     }
 }
 
 impl MovementWrites {
-    /// Adds a movement that the ledger does not have yet.
-    pub(super) fn add(&mut self, movement: &StockMovement, effect: MovementEffect, checkpoint: Option<Vec<u8>>) {
-        if checkpoint.is_some() || !is_plain_sale(movement, effect) {
-            return self.replace(movement, effect, checkpoint);
-        }
-        let StockMovement { store, item, key, day, quantity, about, .. } = movement;
-        let rows = &mut self.plain_sales;
-        rows.text(store).text(item).integers(&[key.at_ms, key.till, key.number, key.line]).value(*day).text(about);
-        rows.integers(&[quantity.thousandths(), effect.value.average.minor(), effect.value.fifo.minor()]);
-    }
-
-    pub(super) fn replace(&mut self, movement: &StockMovement, effect: MovementEffect, checkpoint: Option<Vec<u8>>) {
+    /// The row replaces one with the same key.
+    pub(super) fn add(&mut self, movement: &StockMovement, effect: MovementEffect, extras: RowExtras) {
         let StockMovement { store, item, key, kind, day, place, quantity, about, expires, cost, .. } = movement;
         let MovementEffect { value, adjustment, .. } = effect;
-        let rows = &mut self.others;
+        let rows = &mut self.rows;
         rows.text(store).text(item).integers(&[key.at_ms, key.till, key.number, key.line]);
         rows.text(kind.into()).value(*day).text(place).integers(&[quantity.thousandths()]).text(about).value(*expires);
         rows.value(cost.map(|cost| cost.average.minor())).value(cost.map(|cost| cost.fifo.minor()));
         rows.integers(&[effect.quantity.thousandths(), value.average.minor(), value.fifo.minor()]);
         rows.integers(&[adjustment.average.minor(), adjustment.fifo.minor()]);
-        rows.value(checkpoint).value(details_of(movement, effect));
+        rows.value(extras.checkpoint).value(details_of(movement, effect)).value(extras.earlier_sales.into_column());
     }
-}
-
-fn is_plain_sale(movement: &StockMovement, effect: MovementEffect) -> bool {
-    movement.kind == MovementType::Sale
-        && movement.place.is_empty()
-        && movement.cost.is_none()
-        && movement.expires.is_none()
-        && effect.quantity == movement.quantity
-        && effect.adjustment == StockValue::default()
-        && details_of(movement, effect).is_none()
 }
 
 fn details_of(movement: &StockMovement, effect: MovementEffect) -> Option<String> {
@@ -186,40 +167,98 @@ impl StoredMovement {
             off_sales: details.off_sales.unwrap_or_default(),
             is_opening: details.is_opening,
         };
-        Ok(StoredMovement { movement, effect, checkpoint: row.balance })
+        let extras = RowExtras { checkpoint: row.balance, earlier_sales: SalesPack::from_column(row.earlier_sales) };
+        Ok(StoredMovement { movement, effect, row: Some(extras) })
     }
 }
 
-/// Returns rows in the order of their keys. `rest` follows the conditions on store and item, and its `values` begin
-/// with `$3`.
-async fn of_item(
-    db: &dyn Executor,
-    store: &str,
-    item: &str,
-    rest: &str,
-    values: Vec<Value>,
-) -> Result<Vec<StoredMovement>, DbErr> {
-    let text = format!("SELECT {COLUMNS} FROM stock_movement WHERE store = $1 AND item = $2 {rest}");
-    let rows = db::sql(text, values![store, item].into_iter().chain(values)).fetch_rows(db).await?;
-    in_order(store, item, rows)
+#[derive(Clone, Copy)]
+pub(super) struct ItemInStore<'a> {
+    pub(super) store: &'a str,
+    pub(super) item: &'a str,
 }
 
-fn in_order(store: &str, item: &str, rows: Vec<MovementRow>) -> Result<Vec<StoredMovement>, DbErr> {
-    let rows = rows.into_iter().map(|row| StoredMovement::from_row(store.to_owned(), item.to_owned(), row));
-    let mut rows = rows.collect::<Result<Vec<_>, _>>()?;
-    rows.sort_unstable_by_key(|row| row.movement.key);
-    Ok(rows)
+impl ItemInStore<'_> {
+    /// `rest` follows the conditions on store and item, and its `values` begin with `$3`.
+    async fn rows(self, db: &dyn Executor, rest: &str, values: Vec<Value>) -> Result<Vec<MovementRow>, DbErr> {
+        let text = format!("SELECT {COLUMNS} FROM stock_movement WHERE store = $1 AND item = $2 {rest}");
+        db::sql(text, values![self.store, self.item].into_iter().chain(values)).fetch_rows(db).await
+    }
+
+    async fn recent_sales(self, db: &dyn Executor) -> Result<SalesPack, DbErr> {
+        let text = "SELECT recent_sales FROM stock_balance WHERE store = $1 AND item = $2";
+        Ok(SalesPack::from_column(db::sql(text, values![self.store, self.item]).fetch_value(db).await?))
+    }
+
+    fn unpack(self, pack: &SalesPack) -> Result<Vec<StoredMovement>, DbErr> {
+        let ItemInStore { store, item } = self;
+        let stored = |sale: &PlainSale<'_>| StoredMovement {
+            movement: sale.movement(store, item),
+            effect: sale.effect(),
+            row: None,
+        };
+        Ok(pack.sales()?.iter().map(stored).collect())
+    }
+
+    /// Returns the movements of the rows, of their packs and of `recent_sales`, in the order of their keys. It takes no
+    /// further row once those before have given `enough`.
+    fn movements(
+        self,
+        rows: Vec<MovementRow>,
+        recent_sales: &SalesPack,
+        enough: usize,
+    ) -> Result<Vec<StoredMovement>, DbErr> {
+        let mut all = Vec::new();
+        for row in rows {
+            let stored = StoredMovement::from_row(self.store.to_owned(), self.item.to_owned(), row)?;
+            if let Some(extras) = &stored.row {
+                all.extend(self.unpack(&extras.earlier_sales)?);
+            }
+            all.push(stored);
+            if all.len() >= enough {
+                break;
+            }
+        }
+        all.extend(self.unpack(recent_sales)?);
+        all.sort_by_key(|stored| stored.movement.key);
+        Ok(all)
+    }
 }
 
-/// Returns the movements of one item that the receipt with this `key` has made, on any of its lines.
+/// Returns the movements of one item that the receipt with this `key` has made, on any of its lines. The store must be
+/// locked.
 pub(crate) async fn of_receipt(
     db: &dyn Executor,
     store: &str,
     item: &str,
     key: MovementKey,
 ) -> Result<Vec<StoredMovement>, DbErr> {
-    let filter = "AND at_ms = $3 AND till = $4 AND number = $5";
-    of_item(db, store, item, filter, values![key.at_ms, key.till, key.number]).await
+    let stocked = ItemInStore { store, item };
+    let up_to_next_row = "AND at_ms BETWEEN $3 AND COALESCE(( \
+        SELECT MIN(n.at_ms) FROM stock_movement n WHERE n.store = $1 AND n.item = $2 AND n.at_ms > $3), $3)";
+    let rows = stocked.rows(db, up_to_next_row, values![key.at_ms]).await?;
+    let mut found = stocked.movements(rows, &stocked.recent_sales(db).await?, usize::MAX)?;
+    found.retain(|stored| MovementKey { line: key.line, ..stored.movement.key } == key);
+    Ok(found)
+}
+
+/// Tells whether a receipt from before `at_ms` has moved any of the store's goods.
+pub(crate) async fn has_receipts_before(db: &dyn Executor, store: &str, at_ms: i64) -> Result<bool, DbErr> {
+    let in_row = "SELECT number FROM stock_movement WHERE store = $1 AND till > 0 AND at_ms < $2 LIMIT 1";
+    if db::sql(in_row, values![store, at_ms]).fetch_value::<i64>(db).await?.is_some() {
+        return Ok(true);
+    }
+    let first_packs = "SELECT COALESCE(( \
+            SELECT m.earlier_sales FROM stock_movement m \
+            WHERE m.store = b.store AND m.item = b.item AND m.earlier_sales IS NOT NULL \
+            ORDER BY m.at_ms, m.till, m.number, m.line LIMIT 1 \
+        ), b.recent_sales) FROM stock_balance b WHERE b.store = $1";
+    for column in db::sql(first_packs, values![store]).fetch_column(db).await? {
+        if SalesPack::from_column(column).sales()?.iter().any(|sale| sale.key.at_ms < at_ms) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// Returns the rank of a document's movements, if it has any.
@@ -247,26 +286,39 @@ pub(crate) async fn of_document(db: &dyn Executor, id: i64) -> Result<Vec<Stored
     rows.into_iter().map(|row| StoredMovement::from_row(row.store, row.item, row.movement)).collect()
 }
 
-/// Leaves out the movement by which a credit note or a landed cost makes up the purchases of its delivery's day, which
-/// tells people nothing.
+/// By such a movement a credit note or a landed cost makes up the purchases of its delivery's day.
+fn only_mends_purchases(movement: &StockMovement) -> bool {
+    let is_positive = movement.cost.is_some_and(|cost| cost.average > Money::ZERO);
+    movement.kind == if is_positive { MovementType::CreditNote } else { MovementType::LandedCost }
+}
+
+/// Leaves out the movements that only mend purchases, which tell people nothing.
 pub(crate) async fn newest_of_item(
     db: &dyn Executor,
     store: &str,
     item: &str,
     limit: usize,
 ) -> Result<Vec<StoredMovement>, DbErr> {
-    let order = format!(
-        "AND NOT (kind = 'credit_note' AND cost_average > 0) AND NOT (kind = 'landed_cost' AND cost_average <= 0) \
-         ORDER BY at_ms DESC, till DESC, number DESC, line DESC LIMIT {limit}"
-    );
-    let mut rows = of_item(db, store, item, &order, Vec::new()).await?;
-    rows.reverse();
-    Ok(rows)
+    let stocked = ItemInStore { store, item };
+    // A movement that is left out has a later one that is not.
+    let needed = 2 * limit;
+    // The balance is read first, so a sale that a posting moves to a row meanwhile is found twice, and not missed.
+    let recent_sales = stocked.recent_sales(db).await?;
+    let order = format!("ORDER BY at_ms DESC, till DESC, number DESC, line DESC LIMIT {needed}");
+    let mut found = stocked.movements(stocked.rows(db, &order, Vec::new()).await?, &recent_sales, needed)?;
+    found.dedup_by_key(|stored| stored.movement.key);
+    found.retain(|stored| !only_mends_purchases(&stored.movement));
+    found.reverse();
+    found.truncate(limit);
+    Ok(found)
 }
 
+#[derive(Default)]
 pub(super) struct MovementTail {
     /// The rows follow this balance.
     pub(super) balance: StockBalance,
+    /// That balance counts these sales, and no row carries them yet.
+    pub(super) recent_sales: SalesPack,
     pub(super) rows: Vec<StoredMovement>,
     /// Ids of documents. A reversal has the moment of what it reverses, but may be on the other side of the checkpoint.
     pub(super) reversed: BTreeSet<i64>,
@@ -274,15 +326,10 @@ pub(super) struct MovementTail {
 
 #[derive(Clone, Copy)]
 pub(super) struct TailStart<'a> {
-    pub(super) store: &'a str,
-    pub(super) item: &'a str,
+    pub(super) stocked: ItemInStore<'a>,
     pub(super) at_ms: i64,
-}
-
-impl TailStart<'_> {
-    pub(super) fn of(movement: &StockMovement) -> TailStart<'_> {
-        TailStart { store: &movement.store, item: &movement.item, at_ms: movement.key.at_ms }
-    }
+    /// The item's stored balance carries these.
+    pub(super) recent_sales: &'a SalesPack,
 }
 
 const SINCE_CHECKPOINT: &str = "AND at_ms >= COALESCE(( \
@@ -292,31 +339,29 @@ const SINCE_CHECKPOINT: &str = "AND at_ms >= COALESCE(( \
 
 /// Returns the last balance that was kept before `start`, and the movements after it.
 pub(super) async fn since_checkpoint(db: &dyn Executor, start: TailStart<'_>) -> Result<MovementTail, DbErr> {
-    let rows = of_item(db, start.store, start.item, SINCE_CHECKPOINT, values![start.at_ms, i64::MIN]).await?;
-    tail_of(rows, start.at_ms)
+    tail_of(start.stocked.rows(db, SINCE_CHECKPOINT, values![start.at_ms, i64::MIN]).await?, start)
 }
 
 /// Does the same for many items at once.
 pub(super) async fn since_checkpoints(db: &dyn Executor, starts: &[TailStart<'_>]) -> Result<Vec<MovementTail>, DbErr> {
     let filter = format!("store = $1 AND item = $2 {SINCE_CHECKPOINT}");
     let select = KeyedSelect { columns: COLUMNS, from: "stock_movement", filter: &filter };
-    let keys = starts.iter().map(|start| values![start.store, start.item, start.at_ms, i64::MIN]).collect();
+    let keys =
+        starts.iter().map(|start| values![start.stocked.store, start.stocked.item, start.at_ms, i64::MIN]).collect();
     let found = select.fetch_each(db, keys).await?;
-    starts
-        .iter()
-        .zip(found)
-        .map(|(start, rows)| tail_of(in_order(start.store, start.item, rows)?, start.at_ms))
-        .collect()
+    starts.iter().zip(found).map(|(start, rows)| tail_of(rows, *start)).collect()
 }
 
-fn tail_of(mut rows: Vec<StoredMovement>, at_ms: i64) -> Result<MovementTail, DbErr> {
+fn tail_of(rows: Vec<MovementRow>, start: TailStart<'_>) -> Result<MovementTail, DbErr> {
+    let mut rows = start.stocked.movements(rows, start.recent_sales, usize::MAX)?;
     let reversed = rows
         .iter()
         .filter(|row| row.movement.kind == MovementType::Reversal)
         .map(|row| row.movement.key.number)
         .collect();
-    let checkpoint = rows.iter().rposition(|row| row.checkpoint.is_some() && row.movement.key.at_ms < at_ms);
-    let checkpoint = checkpoint.and_then(|nth| rows.drain(..=nth).next_back()?.checkpoint);
+    let has_checkpoint = |stored: &StoredMovement| stored.row.as_ref().is_some_and(|row| row.checkpoint.is_some());
+    let checkpoint = rows.iter().rposition(|stored| has_checkpoint(stored) && stored.movement.key.at_ms < start.at_ms);
+    let checkpoint = checkpoint.and_then(|nth| rows.drain(..=nth).next_back()?.row?.checkpoint);
     let balance = checkpoint.map(|body| from_body(&body)).transpose().map_err(unreadable)?;
-    Ok(MovementTail { balance: balance.unwrap_or_default(), rows, reversed })
+    Ok(MovementTail { balance: balance.unwrap_or_default(), recent_sales: SalesPack::default(), rows, reversed })
 }

@@ -141,9 +141,9 @@ impl LedgerWrites {
         self.stores.keys().map(String::as_str)
     }
 
-    pub(super) fn buffers(&mut self) -> [&mut RowBuffer; 4] {
+    pub(super) fn buffers(&mut self) -> [&mut RowBuffer; 3] {
         let LedgerWrites { movements, balances, .. } = self;
-        [&mut movements.plain_sales, &mut movements.others, &mut balances.further_sales, &mut balances.others]
+        [&mut movements.rows, &mut balances.further_sales, &mut balances.others]
     }
 
     /// Moves on the versions in `known`, which must have all the stores.

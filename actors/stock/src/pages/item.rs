@@ -307,7 +307,7 @@ fn terms_form(context: &StockContext, terms: SupplyTerms, suppliers: &BTreeMap<S
 }
 
 async fn recipe(context: &StockContext, item: &str) -> Result<Section, StockError> {
-    let recipes = setup::recipes_of(context.db(), BTreeSet::from([item])).await?;
+    let recipes = setup::recipes_of(context.db(), vec![item]).await?;
     let recipe = recipes.of(item, i64::MAX).cloned().unwrap_or(Recipe { yields: Quantity::ONE, ..Recipe::default() });
     let note = match (recipe.is_made_to_order, recipe.parts.is_empty()) {
         (true, true) => "recipe-service",

@@ -3,7 +3,6 @@
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-use db::Executor;
 use domain::receipt::ReceiptKind;
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use sea_orm::DbErr;
@@ -24,22 +23,14 @@ struct ReceiptBatch<'a> {
     returns: NewReturns,
 }
 
-/// Most shops have no recipes, and need not list their items for them.
-async fn recipes_for(db: &dyn Executor, receipts: &[Cow<'_, Receipt>]) -> Result<Recipes, DbErr> {
-    if !setup::has_recipes(db).await? {
-        return Ok(Recipes::default());
-    }
-    let codes = receipts.iter().flat_map(|receipt| &receipt.lines).map(|line| line.code.0.as_str()).collect();
-    setup::recipes_of(db, codes).await
-}
-
 pub(super) async fn book(
     change: &StockTransaction,
     cause: PostingCause,
     receipts: &[Cow<'_, Receipt>],
 ) -> Result<(), DbErr> {
+    let codes = receipts.iter().flat_map(|receipt| &receipt.lines).map(|line| line.code.0.as_str()).collect();
     let mut batch = ReceiptBatch {
-        recipes: recipes_for(&change.transaction, receipts).await?,
+        recipes: setup::recipes_of(&change.transaction, codes).await?,
         deposits: change.deposits().await?,
         posting: LedgerPosting::new(change, cause),
         movements: Vec::with_capacity(receipts.iter().map(|receipt| receipt.lines.len()).sum()),

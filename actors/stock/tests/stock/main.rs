@@ -22,6 +22,7 @@ mod previews;
 mod rest;
 mod restores;
 mod running_sales;
+mod sales_packs;
 mod scenarios;
 mod season;
 mod storekeeper;

@@ -99,8 +99,8 @@ pub(super) fn sales(store: &str, count: u32) -> Vec<Receipt> {
     (1..=count).map(|nth| one_piece(store, nth.into(), hour(2) + TimeDelta::seconds(nth.into()), false)).collect()
 }
 
-async fn count_sold(books: &Books) -> i64 {
-    books.rows("SELECT COUNT(*) FROM stock_movement WHERE till > 0").await[0]
+async fn count_sold(books: &Books) -> u64 {
+    sandbox::movements::count_by_tills(&books.database).await
 }
 
 pub(super) async fn assert_equals_rebuild(books: &Books) {

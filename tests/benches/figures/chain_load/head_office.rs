@@ -35,7 +35,7 @@ struct ServingProcess {
 pub(super) struct LoadedOffice {
     processes: Vec<ServingProcess>,
     nats: Option<Program>,
-    database: Database,
+    pub(super) database: Database,
     postgres_url: Option<String>,
     client: reqwest::Client,
     _folder: TempDir,
