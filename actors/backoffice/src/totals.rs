@@ -228,7 +228,7 @@ impl DayTotals {
         for ((day, store), items) in &self.items {
             // Rows are locked in the order of their keys, which is also the quickest for the index.
             let mut items = Vec::from_iter(items);
-            items.sort_unstable_by_key(|(code, _)| *code);
+            items.sort_by_cached_key(|(code, _)| (leading_bytes(code), *code));
             for (code, ItemSums { name, quantity, sums }) in items {
                 rows.value(*day).text(store).text(code);
                 rows.integers(&[sums.receipts, *quantity, sums.sales, sums.returns, sums.vat]).text(name);
@@ -259,6 +259,14 @@ impl DayTotals {
         }
         bulk::add(writes, &SALES_CUSTOMER, rows).await
     }
+}
+
+/// These numbers are in the order of their texts, and much quicker to compare.
+fn leading_bytes(text: &str) -> u128 {
+    let mut bytes = [0; size_of::<u128>()];
+    let length = text.len().min(bytes.len());
+    bytes[..length].copy_from_slice(&text.as_bytes()[..length]);
+    u128::from_be_bytes(bytes)
 }
 
 pub(crate) async fn write_cashiers(

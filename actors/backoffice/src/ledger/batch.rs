@@ -26,6 +26,8 @@ use crate::voids::{self, VOIDED_LINE};
 
 /// This many digests take about as long as the database takes for one insert.
 const DIGESTS_AT_ONCE: usize = 16;
+/// Another thread compresses this many digests, or the database would wait for its next insert meanwhile.
+const LARGE_BATCH_RECEIPTS: usize = 256;
 
 /// Says where the stored body of a receipt comes from.
 pub(super) enum ReceiptBody<'a> {
@@ -90,14 +92,16 @@ impl<'a> LedgerBatch<'a> {
 
     pub(super) async fn write(self, transaction: &DatabaseTransaction, tills: TillStates) -> Result<(), DbErr> {
         let mut writes = Writes::new(transaction);
-        // The sums come first, because the bodies of a large batch are being compressed on another thread.
-        self.totals.write(&mut writes).await?;
-        // The digests are made while the database stores the receipts.
-        let rows = self.receipts.iter().flat_map(receipt_row).collect();
-        let (stored, digests) =
-            tokio::join!(biased; bulk::add(&mut writes, &RECEIPT, rows), digests_of(&self.receipts));
+        let storing = async {
+            // The sums come first, because the bodies of a large batch are being compressed on another thread.
+            self.totals.write(&mut writes).await?;
+            let rows = self.receipts.iter().flat_map(receipt_row).collect();
+            bulk::add(&mut writes, &RECEIPT, rows).await
+        };
+        // The digests are made while the database works.
+        let (stored, digests) = tokio::join!(biased; storing, digests_of(&self.receipts));
         stored?;
-        digests.write(&mut writes).await?;
+        digests?.write(&mut writes).await?;
         bulk::add(&mut writes, &VOIDED_LINE, self.voids).await?;
         bulk::add(&mut writes, &SOLD_SERIAL, self.serials).await?;
         self.marks.release_claims(&mut writes).await?;
@@ -110,7 +114,7 @@ impl<'a> LedgerBatch<'a> {
     }
 }
 
-async fn digests_of(receipts: &[NewReceipt<'_>]) -> DigestRows {
+async fn digests_of(receipts: &[NewReceipt<'_>]) -> Result<DigestRows, DbErr> {
     let mut digests = DigestBatch::default();
     for (nth, new) in (1..).zip(receipts) {
         digests.add(new.receipt, new.kind);
@@ -118,7 +122,11 @@ async fn digests_of(receipts: &[NewReceipt<'_>]) -> DigestRows {
             tokio::task::yield_now().await;
         }
     }
-    digests.into_rows()
+    if receipts.len() < LARGE_BATCH_RECEIPTS {
+        return Ok(digests.into_rows());
+    }
+    let compressing = tokio::task::spawn_blocking(|| digests.into_rows());
+    compressing.await.map_err(|error| DbErr::Custom(format!("the digests were not compressed: {error}")))
 }
 
 fn receipt_row(NewReceipt { receipt, kind, body }: &NewReceipt<'_>) -> [Value; 13] {

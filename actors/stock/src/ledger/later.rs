@@ -120,7 +120,7 @@ impl LaterQuery<'_> {
         in_place
     }
 
-    /// It is one statement, because a posting moves sales from a balance to a row.
+    /// It is one statement, because a posting moves sales from a balance to a row. No sale is later than `idle_since_ms`.
     async fn rows(&self, db: &dyn Executor, items: &[(&str, i64)]) -> Result<Vec<LaterRow>, DbErr> {
         let mut moments = String::new();
         bulk::places(&mut moments, db.backend(), items.len(), 2);
