@@ -9,6 +9,7 @@ use backoffice::now::{TradePorts, TradeWatch};
 use backoffice::pages::TradeState;
 use business::records::BusinessRecords;
 use db::database::{Database, Location};
+use db::partitions::PartitionShare;
 use exchange::commands::{ExchangeCommand, OpenedNode};
 use exchange::formats::commerceml;
 use exchange::partner_book::PartnerBook;
@@ -91,7 +92,14 @@ pub fn all() -> Vec<Feature<HqDeps>> {
 fn node_records(context: &mut NodeContext, deps: &HqDeps) -> Registration {
     let database = context.database.clone();
     let trade = deps.trade.clone();
-    let known = move || known_nodes(database.clone(), trade.borrow().clone()).boxed();
+    let partitions = context.partitions.clone();
+    let known = move || match &*partitions.borrow() {
+        // The list is that of the whole chain, so processes that share the partitions leave it to the owner of the first.
+        PartitionShare::Leased(fences) if !fences.is_empty() && !fences.contains_key(&0) => {
+            async { Ok(Vec::new()) }.boxed()
+        }
+        _ => known_nodes(database.clone(), trade.borrow().clone()).boxed(),
+    };
     let records = BusinessRecords::new(context, deps.published.clone());
     business::registering::register(context, records, Arc::new(known))
 }

@@ -24,6 +24,7 @@ mod known_nodes;
 mod managing;
 pub mod node;
 mod owner_pages;
+pub mod pools;
 pub mod reports;
 mod restaurant_losses;
 pub mod rights;

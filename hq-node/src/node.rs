@@ -28,6 +28,7 @@ use web::site::{Site, StoreSite};
 use crate::cluster::keys::open_authority;
 use crate::features;
 use crate::front::HttpFront;
+use crate::pools::DatabasePools;
 use crate::settings::{HqSettings, ProcessRole};
 use crate::tree::{self, HqDeps, HqHandles};
 
@@ -41,7 +42,7 @@ const ACCOUNTS_TIMEOUT: Duration = Duration::from_secs(3);
 pub struct HqNode {
     node: Node,
     address: SocketAddr,
-    database: Database,
+    pools: DatabasePools,
     handles: HqHandles,
     first_password: Option<String>,
     front: Arc<HttpFront>,
@@ -100,7 +101,8 @@ impl HqNode {
         features: &[Feature<HqDeps>],
     ) -> anyhow::Result<HqNode> {
         let data = &settings.data;
-        let database = open_database(&settings).await?;
+        let pools = DatabasePools::divide(open_database(&settings).await?).await?;
+        let database = pools.general.clone();
         let tokens = admit_configured_stores(&settings, &database).await?;
 
         let authority = open_authority(&settings, &database).await?;
@@ -108,7 +110,7 @@ impl HqNode {
         let tls = settings.link.listener(&settings.listen, &gate)?;
         let admit = Arc::new(KeysAndTokens { gate: gate.clone(), tokens: settings.link.admitting(tokens) });
 
-        let (tree, handles) = tree::tree(&settings, features, &database, clock, admit).await?;
+        let (tree, handles) = tree::tree(&settings, features, &pools, clock, admit).await?;
         let node = tree.start().await;
         if settings.does(ProcessRole::Root) {
             // The accounts are loaded in the background, or another process keeps them.
@@ -152,7 +154,7 @@ impl HqNode {
         let makes_admin = settings.does(ProcessRole::Web) && settings.first_run.is_none();
         let first_password = if makes_admin { sign_in::first(&database, Role::HqAdmin, None).await? } else { None };
         tracing::info!(address = %address, data = %data.display(), "head office is up");
-        Ok(HqNode { node, address, database, handles, first_password, front: Arc::new(front), routes, browsers })
+        Ok(HqNode { node, address, pools, handles, first_password, front: Arc::new(front), routes, browsers })
     }
 
     /// The address on which it listens.
@@ -200,7 +202,7 @@ impl HqNode {
     }
 
     pub fn database(&self) -> &Database {
-        &self.database
+        &self.pools.general
     }
 
     /// The root of customer accounts.
@@ -220,13 +222,13 @@ impl HqNode {
 
     /// Its stock ledger.
     pub fn stock(&self) -> stock::Stock {
-        stock::Stock::new(self.database.clone(), self.site().clock.clone())
+        stock::Stock::new(self.database().clone(), self.site().clock.clone())
     }
 
     /// Let a store link with `token`.
     pub async fn admit_store(&self, store: &domain::ids::StoreId, token: &str) -> anyhow::Result<()> {
         let peer = Peer { name: store.as_str().to_owned(), role: PeerRole::Store };
-        TokenTable::new(self.database.clone()).add(&peer, token).await?;
+        TokenTable::new(self.database().clone()).add(&peer, token).await?;
         Ok(business::registering::register_nodes(self.records(), &[peer.name]).await?)
     }
 
@@ -241,7 +243,7 @@ impl HqNode {
         if !late_actors.is_empty() {
             tracing::warn!(actors = ?late_actors, "actors did not stop in time");
         }
-        if let Err(error) = self.database.close().await {
+        if let Err(error) = self.pools.close().await {
             tracing::warn!(error = %error, "the database was not closed in order");
         }
     }

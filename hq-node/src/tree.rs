@@ -64,6 +64,7 @@ use crate::cluster::links::{GatewayProbe, LinkSharing};
 use crate::cluster::partitions::Partitions;
 use crate::cluster::root::{AnyRoot, RootService};
 use crate::known_nodes::known_nodes;
+use crate::pools::DatabasePools;
 use crate::settings::{HqSettings, ProcessRole};
 
 /// Connections that arrive at once when the head office restarts and every store dials.
@@ -112,10 +113,11 @@ pub struct HqHandles {
 pub async fn tree(
     settings: &HqSettings,
     features: &[Feature<HqDeps>],
-    database: &Database,
+    pools: &DatabasePools,
     clock: Clock,
     admit: Arc<dyn Admit>,
 ) -> anyhow::Result<(Tree, HqHandles)> {
+    let database = &pools.general;
     let cluster = match &settings.nats {
         Some(nats) => Some(Cluster::connect(nats, &settings.listen).await?),
         None => None,
@@ -158,7 +160,8 @@ pub async fn tree(
     recovery::datasets::take_part(&context, &SERVER_DATASETS, deps.published.clone());
     let storage = housekeeping(&mut context.tree, &settings.data, database);
     context.tree.child(context.directory.follower(&context.datasets_changed));
-    let (links, site) = context.register(&settings.name, features, &deps, |context| links(context, &deps, admit))?;
+    let (links, site) =
+        context.register(&settings.name, features, &deps, |context| links(context, &deps, &pools.intake, admit))?;
     deps.reports.send_replace(site.reports.clone());
 
     let records = BusinessRecords::new(&context, deps.published.clone());
@@ -168,8 +171,13 @@ pub async fn tree(
     Ok((context.tree, HqHandles { http, acceptor: links.reference(), accounts, site, reports, records, storage }))
 }
 
-fn links(context: &mut NodeContext, deps: &HqDeps, admit: Arc<dyn Admit>) -> ChildRef<Downlinks> {
-    let local = GroupIntake::start(context.database.clone(), context.apply.clone(), context.partitions.clone());
+fn links(
+    context: &mut NodeContext,
+    deps: &HqDeps,
+    intake_pool: &Database,
+    admit: Arc<dyn Admit>,
+) -> ChildRef<Downlinks> {
+    let local = GroupIntake::start(intake_pool.clone(), context.apply.clone(), context.partitions.clone());
     let intake: Arc<dyn DocumentIntake> = match &deps.cluster {
         Some(cluster) => Arc::new(processes(context, deps, cluster, local)),
         None => Arc::new(local),
