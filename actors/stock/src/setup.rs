@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use db::bulk::{self, UpsertSpec};
-use db::lookup::LookupSpec;
+use db::lookup::{KeyedSelect, LookupSpec};
 use db::{Executor, QueryExt, SelectExt};
 use domain::ids::StoreId;
 use domain::limits::QUANTITY_MAX;
@@ -15,7 +15,7 @@ use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
 use domain::validation::{ValidationError, check_count};
 use messages::v1::business::Directory;
 use migrations::stock::{stock_recipe, stock_store, stock_terms};
-use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, QuerySelect};
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter, QuerySelect};
 use web::rights::StoreScope;
 
 use crate::rows::{KEYS_MAX, from_json, in_keys, row, to_json, values};
@@ -119,7 +119,31 @@ pub(crate) async fn terms(
     Ok(all)
 }
 
-/// A delivery teaches the last price, the supplier of an item that had none, and the supplier's articles.
+#[derive(FromQueryResult)]
+struct LaterDelivery {
+    item: String,
+    party: String,
+}
+
+/// Finds the paid deliveries of these items that the document's store has had after it.
+async fn later_deliveries(
+    change: &StockTransaction,
+    document: &StockDocument,
+    items: &[&str],
+) -> Result<Vec<LaterDelivery>, DbErr> {
+    let select = KeyedSelect {
+        columns: "m.item, d.party",
+        from: "stock_movement m CROSS JOIN stock_document d",
+        filter: "m.store = $1 AND m.item = $2 AND m.at_ms > $3 AND m.kind = 'delivery' AND m.quantity > 0 \
+                 AND m.cost_average > 0 AND d.id = m.number",
+    };
+    let at_ms = document.at.unwrap_or(change.now).timestamp_millis();
+    let keys = items.iter().map(|item| values![&document.store, *item, at_ms]).collect();
+    Ok(select.fetch_each(&change.transaction, keys).await?.into_iter().flatten().collect())
+}
+
+/// A delivery teaches the last price, the supplier of an item that had none, and the supplier's articles. It leaves the
+/// price of a later delivery to its store alone.
 pub(crate) async fn learn(
     change: &StockTransaction,
     document: &StockDocument,
@@ -127,14 +151,23 @@ pub(crate) async fn learn(
 ) -> Result<(), DbErr> {
     let delivered =
         lines.iter().filter(|line| document.kind == StockDocumentKind::Delivery && line.quantity.is_positive());
-    let prices: BTreeMap<_, _> = delivered.filter_map(|line| Some((&line.item, line.price?.thousandths()))).collect();
+    let mut prices: BTreeMap<_, _> =
+        delivered.filter_map(|line| Some((&line.item, line.price?.thousandths()))).collect();
 
     let transaction = &change.transaction;
     let supplier = &document.party;
-    let chain =
-        terms(transaction, "", Some(prices.keys().map(|item| item.as_str()).collect()), &StoreScope::default()).await?;
+    let items = Vec::from_iter(prices.keys().map(|item| item.as_str()));
+    let later = later_deliveries(change, document, &items).await?;
+    let chain = terms(transaction, "", Some(items), &StoreScope::default()).await?;
 
-    offers::learn(transaction, supplier, &prices).await?;
+    let mut supplier_prices = prices.clone();
+    for LaterDelivery { item, party } in &later {
+        prices.remove(item);
+        if party == supplier {
+            supplier_prices.remove(item);
+        }
+    }
+    offers::learn(transaction, supplier, &supplier_prices).await?;
     let mut learned = Vec::new();
     for (item, price) in prices {
         // A store names its supplier only if that is not the chain's, so that a change for the chain reaches it.

@@ -9,6 +9,7 @@ mod dishes;
 mod drafts;
 mod invoices;
 mod landed_costs;
+mod last_prices;
 mod matrix;
 mod month;
 mod order_paper;
