@@ -16,9 +16,9 @@ use super::{Cluster, ClusterError, partition_subject};
 
 /// Further offers wait in their sessions.
 const WAITING_OFFERS_MAX: usize = 2_048;
-/// Offers gather for this long for each one that was just sent, so a lone store that catches up hardly waits.
-const GATHERING_PER_OFFER: Duration = Duration::from_millis(20);
-const GATHERING_MAX: Duration = Duration::from_millis(50);
+/// Stores that were answered together send again together. Their offers gather until none has come for this long.
+const GATHERING_STEP: Duration = Duration::from_millis(25);
+const GATHERING_STEPS_MAX: usize = 5;
 
 /// It is cheap to clone, and its task ends with the last clone.
 #[derive(Clone)]
@@ -105,13 +105,28 @@ fn into_messages(offers: Vec<QueuedOffer>) -> Vec<Vec<QueuedOffer>> {
 
 async fn gather_offers(cluster: Cluster, gateway: String, mut waiting: mpsc::Receiver<QueuedOffer>) {
     let mut offers = Vec::new();
+    let mut last_count = 0;
     while waiting.recv_many(&mut offers, WAITING_OFFERS_MAX).await > 0 {
-        let gathering = GATHERING_MAX.min(GATHERING_PER_OFFER * offers.len() as u32);
+        // A lone store that catches up does not wait for others.
+        if last_count.max(offers.len()) > 1 {
+            gather_burst(&mut waiting, &mut offers).await;
+        }
+        last_count = offers.len();
         // A session has one offer at a time, which limits these tasks.
         for members in into_messages(std::mem::take(&mut offers)) {
             tokio::spawn(send_message(cluster.clone(), gateway.clone(), members));
         }
-        tokio::time::sleep(gathering).await;
+        tokio::time::sleep(GATHERING_STEP).await;
+    }
+}
+
+async fn gather_burst(waiting: &mut mpsc::Receiver<QueuedOffer>, offers: &mut Vec<QueuedOffer>) {
+    for _ in 0..GATHERING_STEPS_MAX {
+        tokio::time::sleep(GATHERING_STEP).await;
+        if waiting.is_empty() {
+            return;
+        }
+        waiting.recv_many(offers, WAITING_OFFERS_MAX).await;
     }
 }
 
