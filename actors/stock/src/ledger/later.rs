@@ -63,7 +63,7 @@ pub(crate) struct LaterQuery<'a> {
     /// It is empty for the sales floor.
     pub(crate) place: &'a str,
     pub(crate) method: CostMethod,
-    /// At the very moment, documents with a lower id do not count.
+    /// A document of exactly the item's moment counts only if its id is at least this.
     pub(crate) first_document: i64,
     /// A correction takes back the document with this id, so all its movements count. It is 0 if there is none.
     pub(crate) replaced: i64,

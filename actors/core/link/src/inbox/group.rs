@@ -169,7 +169,7 @@ fn prepare_ahead(group: &[Arc<PeerBatch>]) {
     }
 }
 
-/// With few processors, a thread of the transaction that wakes up would otherwise wait behind this one for milliseconds.
+/// This thread yields now and then, or a thread of the transaction could wait milliseconds for a processor.
 fn giving_way<T>(documents: impl Iterator<Item = T>) -> impl Iterator<Item = T> {
     documents.enumerate().map(|(index, document)| {
         if index % DOCUMENTS_PER_TURN == 0 {
