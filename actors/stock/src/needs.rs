@@ -10,13 +10,12 @@ use sea_orm::{DbErr, FromQueryResult};
 use web::rights::StoreScope;
 
 use crate::ports::Reservations;
-use crate::rows::{KEYS_MAX, in_keys, sum, values};
+use crate::rows::{DAY_MS, KEYS_MAX, in_keys, sum, values};
 use crate::rules::document::outstanding;
 use crate::rules::supply::{DEMAND_DAYS, ItemDemand, WEEK_DAYS};
 use crate::setup::{self, SupplyTerms};
 use crate::{balances, day_sums_sql, documents, ledger, reservations};
 
-const DAY_MS: i64 = 86_400_000;
 /// An item without a supplier is taken to arrive in two days, and to be ordered weekly.
 const DEFAULT_LEAD_DAYS: u32 = 2;
 const DEFAULT_INTERVAL_DAYS: u32 = 7;

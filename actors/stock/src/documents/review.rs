@@ -10,7 +10,7 @@ use domain::money::{Money, Price};
 use domain::quantity::Quantity;
 use domain::rounding::worth;
 use domain::stock::document::{DocumentLine, DocumentState, StockDocument, StockDocumentKind};
-use sea_orm::{DbErr, FromQueryResult};
+use sea_orm::{DatabaseConnection, DbErr, FromQueryResult};
 
 use super::queries;
 use crate::ledger;
@@ -134,20 +134,22 @@ fn moment_ms(draft: &StockDocument, line: &DocumentLine, now: DateTime<FixedOffs
 
 /// A draft without a time is taken to be posted `now`.
 pub(crate) async fn of_draft(
-    db: &dyn Executor,
+    reader: &DatabaseConnection,
     draft: &StockDocument,
     now: DateTime<FixedOffset>,
     method: CostMethod,
 ) -> Result<DraftReview, DbErr> {
     let is_draft = draft.state == DocumentState::Draft;
     let is_open_count = draft.kind == StockDocumentKind::Count && draft.state != DocumentState::Posted;
-    let mut review = DraftReview::default();
-    if is_draft && is_open_count && draft.is_full {
-        review.uncounted = uncounted(db, draft, now).await?;
-    }
     let is_reviewed = is_open_count || (is_draft && takes_goods_out(draft.kind));
+    let mut review = DraftReview::default();
     if !is_reviewed {
         return Ok(review);
+    }
+
+    let db = &db::database::snapshot(reader).await?;
+    if is_draft && is_open_count && draft.is_full {
+        review.uncounted = uncounted(db, draft, now).await?;
     }
 
     let mut by_item = BTreeMap::<&str, ItemLines>::new();

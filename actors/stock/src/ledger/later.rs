@@ -1,5 +1,7 @@
 //! Adds up the movements that follow a moment. An item's stock at that moment is its balance without them, so the work
 //! grows with the time since then, and not with the item's history.
+//!
+//! Callers read both in one snapshot or under the store's lock, because a sale between the two reads would count in only one.
 
 use std::collections::BTreeMap;
 

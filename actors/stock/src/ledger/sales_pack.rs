@@ -9,10 +9,9 @@ use domain::quantity::Quantity;
 use sea_orm::DbErr;
 use serde::{Deserialize, Serialize};
 
-use crate::rows::unreadable;
+use crate::rows::{DAY_MS, unreadable};
 use crate::rules::{ExpiryLots, MovementEffect, MovementKey, MovementType, StockMovement, StockValue};
 
-const DAY_MS: i64 = 86_400_000;
 /// A sale usually takes 18 bytes.
 const SALE_BYTES: usize = 32;
 

@@ -167,7 +167,8 @@ async fn read_balances(context: &StockContext, query: &StockListQuery, store: &s
     let sort = TableSort::parse(if is_sorted { &query.sort } else { "" });
     let offset = query.offset.filter(|_| is_sorted).unwrap_or_default();
     let paging = BalancePaging { after, sort, offset, limit: limit + 1 };
-    let mut found = balances::of_store(context.db(), store, items, &paging, method).await?;
+    let snapshot = db::database::snapshot(context.db()).await?;
+    let mut found = balances::of_store(&snapshot, store, items, &paging, method).await?;
     let next = (found.len() > limit).then(|| {
         if is_sorted {
             context.address_with("offset", &(offset as usize + limit).to_string())
@@ -177,8 +178,9 @@ async fn read_balances(context: &StockContext, query: &StockListQuery, store: &s
     });
     found.truncate(limit);
     if let Some(at) = at {
-        balances::rewind(context.db(), store, &mut found, at.timestamp_millis(), method).await?;
+        balances::rewind(&snapshot, store, &mut found, at.timestamp_millis(), method).await?;
     }
+    snapshot.rollback().await?;
 
     let rows = ReportBuilder::new(&found)
         .text("item", |row| &row.item)

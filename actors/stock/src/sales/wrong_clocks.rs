@@ -10,7 +10,7 @@ use sea_orm::{DbErr, FromQueryResult};
 
 use super::NextReceipts;
 use crate::StockTransaction;
-use crate::rows::values;
+use crate::rows::{DAY_MS, values};
 
 /// A till's clock may be this far ahead of the head office's.
 const AHEAD_MAX_MS: i64 = 15 * 60_000;
@@ -19,7 +19,6 @@ const REDATED: UpsertSpec = UpsertSpec::new("stock_redated", &["store", "till", 
 /// A receipt cannot be from the future, or from long before its business day. One that says so has the time of a wrong
 /// clock, and counts from its arrival: otherwise it would come off every later stocktake, or never.
 fn corrected_ms(at_ms: i64, business_day: NaiveDate, now_ms: i64) -> Option<i64> {
-    const DAY_MS: i64 = 86_400_000;
     let day_ms = business_day.and_time(NaiveTime::MIN).and_utc().timestamp_millis();
     let is_wrong = at_ms > now_ms + AHEAD_MAX_MS || at_ms < day_ms - 2 * DAY_MS;
     is_wrong.then(|| now_ms.min(day_ms + 2 * DAY_MS))

@@ -1,5 +1,7 @@
 //! Plain sales have no rows of their own, and still count one by one for whatever asks about a past moment.
 
+use std::cell::Cell;
+
 use chrono::TimeDelta;
 use db::scratch;
 use domain::ids::TillId;
@@ -96,7 +98,7 @@ fn a_return_gets_the_cost_of_its_sale_wherever_that_is_kept() {
 }
 
 #[test]
-fn pages_show_each_sale_and_the_stock_after_it() {
+fn pages_show_each_sale_and_the_stock_after_it_while_tills_go_on_selling() {
     in_system(async {
         let (mut shop, stock, admin) = stock_room::open().await;
         let now = stock_room::at("11:00");
@@ -120,6 +122,24 @@ fn pages_show_each_sale_and_the_stock_after_it() {
         let id = books.stock.save("test", count).await.expect("a draft").id;
         let differences = format!("/stock/document?id={id}&view=differences");
         assert_eq!(cells(&admin, &differences, &["book", "value"]).await, ["30 -2.00"]);
+
+        // Neither page may read the balance before a sale and the movements after it.
+        let is_selling = Cell::new(true);
+        let selling = async {
+            for nth in SALES + 1..=2 * SALES {
+                post(&books, [Receipt { till: TillId(9), ..one_piece("S1", nth.into(), at(50), false) }]).await;
+            }
+            is_selling.set(false);
+        };
+        let keeps_showing = async |address: &str, column: &str| {
+            while is_selling.get() {
+                assert_eq!(cells(&admin, address, &[column]).await, ["30"], "{address}");
+            }
+        };
+        let past_stock = "/stock?store=S1&at=2026-06-01T09:20";
+        deliver(&books, at(45), SALES.into(), "1.00").await;
+        tokio::join!(selling, keeps_showing(past_stock, "quantity"), keeps_showing(&differences, "book"));
+
         DraftForm::open(&admin, id).await.press(&admin, "post").await.expect("posted");
         assert_eq!(books.held("S1", "A").await, [8_000, 800, 800]);
         shop.close().await;
