@@ -1,9 +1,11 @@
-//! Realistic outages: three days without a server, and a till and everything above it dying while it sells.
+//! Realistic outages: three days without a server, a busy database, and a till and everything above it dying while it sells.
 
 use std::cell::Cell;
 use std::time::{Duration, Instant};
 
 use chrono::{DateTime, FixedOffset};
+use db::database::begin_deferred;
+use db::scratch;
 use demo::chain::{Chain, ChainOptions};
 use domain::ids::{ItemCode, StoreId, TillId};
 use domain::money::Money;
@@ -285,4 +287,37 @@ async fn ready(chain: &Chain, till: TillId) -> u64 {
         (view.mode == TillMode::Selling && view.lines.is_empty()).then_some(view.sequence)
     };
     eventually("the till may begin a receipt", PATIENCE, sells).await
+}
+
+#[test]
+#[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
+fn receipts_arrive_while_slow_pages_hold_all_their_connections() {
+    in_system(async {
+        let folder = tempfile::tempdir().expect("a folder");
+        let mut options = ChainOptions::new(folder.path().to_owned(), Clock::by_hand(morning(1)));
+        let address = scratch::address(folder.path(), "hq").await.expect("a server");
+        options.databases.insert("hq".to_owned(), address);
+        let mut chain = Chain::start(options).await.expect("a chain");
+        chain.ensure_till(&store(), TillId(1)).await.expect("a till");
+        let till = chain.commands(&store(), TillId(1)).expect("a till");
+        give(&till, open_shift()).await;
+        give(&till, receipt()).await;
+        agree(&mut chain, 1).await;
+
+        let pool = chain.hq().expect("it runs").database().reader.clone();
+        let mut slow_pages = Vec::new();
+        for _ in 0..pool.get_postgres_connection_pool().options().get_max_connections() {
+            slow_pages.push(begin_deferred(&pool).await.expect("a connection"));
+        }
+        give(&till, receipt()).await;
+        eventually("the second receipt is stored", PATIENCE, async || {
+            let counts = scratch::rows::<i64>(&slow_pages[0], "SELECT COUNT(*) FROM receipt", []).await;
+            (counts.expect("a count") == [2]).then_some(())
+        })
+        .await;
+
+        drop(slow_pages);
+        agree(&mut chain, 2).await;
+        chain.stop().await;
+    });
 }

@@ -1,14 +1,13 @@
 //! Divides a process's connections to PostgreSQL between the intake of receipts and everything else.
 //!
-//! A pool hands out its connections in turn, and PostgreSQL plans each statement anew on each of them. So receipts get a
-//! few of their own, which slow pages cannot use up either.
+//! Receipts get a few of their own, so that slow pages and reports cannot hold up the stores that are linked.
 
 use db::Executor;
 use db::database::{Database, POSTGRES_CONNECTIONS_MAX};
+use link::intake::POSTGRES_GROUPS_MAX;
 use sea_orm::{DatabaseConnection, DbBackend, DbErr};
 
-/// The intake commits this many groups of receipts at once.
-const INTAKE_CONNECTIONS_MAX: u32 = 4;
+const INTAKE_CONNECTIONS_MAX: u32 = POSTGRES_GROUPS_MAX as u32;
 
 /// For a file, which has only one writer, both are the same.
 #[derive(Clone)]

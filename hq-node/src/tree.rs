@@ -179,7 +179,7 @@ fn links(
 ) -> ChildRef<Downlinks> {
     let local = GroupIntake::start(intake_pool.clone(), context.apply.clone(), context.partitions.clone());
     let intake: Arc<dyn DocumentIntake> = match &deps.cluster {
-        Some(cluster) => Arc::new(processes(context, deps, cluster, local)),
+        Some(cluster) => Arc::new(processes(context, deps, cluster, local, intake_pool)),
         None => Arc::new(local),
     };
 
@@ -203,7 +203,13 @@ fn links(
 }
 
 /// Connects this process to the others: requests go to the one that keeps the accounts, documents to the courier.
-fn processes(context: &mut NodeContext, deps: &HqDeps, cluster: &Cluster, intake: GroupIntake) -> Courier {
+fn processes(
+    context: &mut NodeContext,
+    deps: &HqDeps,
+    cluster: &Cluster,
+    intake: GroupIntake,
+    intake_pool: &Database,
+) -> Courier {
     let NodeContext { tree, database, committed, datasets_changed, apply, requests, .. } = context;
     tree.group("processes", Strategy::OneForOne);
     let relay = NotificationRelay {
@@ -232,7 +238,7 @@ fn processes(context: &mut NodeContext, deps: &HqDeps, cluster: &Cluster, intake
 
     let mut courier = Courier::new(cluster.clone(), database.clone(), intake);
     if deps.settings.does(ProcessRole::Ingest) {
-        let unfenced = GroupIntake::start(database.clone(), apply.clone(), PartitionShare::always_whole());
+        let unfenced = GroupIntake::start(intake_pool.clone(), apply.clone(), PartitionShare::always_whole());
         courier = courier.with_bypass(unfenced);
     }
     let answers = ResponseRouter(courier.clone());

@@ -13,7 +13,7 @@ use crate::chain::ChainPosition;
 use crate::document::NumberedDocument;
 use crate::inbox::{self, CommittedBatch, TakeError};
 
-pub use group_commit::GroupIntake;
+pub use group_commit::{GroupIntake, POSTGRES_GROUPS_MAX};
 
 /// Commits documents to the node's database.
 pub trait DocumentIntake: Send + Sync + 'static {

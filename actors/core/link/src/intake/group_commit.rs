@@ -27,7 +27,8 @@ use crate::inbox::{CommittedBatch, TakeError};
 const WAITING_BATCHES_MAX: usize = 512;
 /// A group is full with this many bytes of bodies, or with the documents of a full batch.
 const GROUP_BYTES_MAX: usize = 4 << 20;
-const POSTGRES_GROUPS_MAX: usize = 4;
+/// This many groups are committed at once, each on one connection.
+pub const POSTGRES_GROUPS_MAX: usize = 4;
 /// One group is decoded while the other has the only writer.
 const SQLITE_GROUPS_MAX: usize = 2;
 /// A group waits this long for each further peer that the last one had. A lone store never waits.
