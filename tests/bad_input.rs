@@ -282,7 +282,7 @@ fn a_report_that_does_not_exist() {
         &["report", "sales", "--data", "hq"],
         &expect![[r#"
         exit 1
-        hq-node: there is no hq/hq.sqlite: name the head office with --config or --data
+        hq-node: there is no hq/hq.sqlite: name the head office with --config or --data, or start it for the first time
     "#]],
     );
     check(

@@ -104,7 +104,10 @@ impl HqLocation {
     fn must_exist(&self) -> anyhow::Result<()> {
         match self.location()? {
             Location::File(file) if !file.is_file() => {
-                anyhow::bail!("there is no {}: name the head office with --config or --data", file.display())
+                anyhow::bail!(
+                    "there is no {}: name the head office with --config or --data, or start it for the first time",
+                    file.display()
+                )
             }
             _ => Ok(()),
         }

@@ -40,7 +40,7 @@ pub(super) async fn snapshot(at: &HqLocation) -> anyhow::Result<DatabaseStore> {
             let file = at.folder()?.join(FILE);
             anyhow::ensure!(
                 file.is_file(),
-                "there is no {}: name the head office with --config or --data",
+                "there is no {}: name the head office with --config or --data, or start it for the first time",
                 file.display()
             );
             (ConnectOptions::new(format!("sqlite://{}?mode=ro", file.display())), "BEGIN")
