@@ -20,6 +20,8 @@ use messages::v1::catalogue::{BarcodeKind, BarcodeRule, Item, Unit};
 use reqwest::header::{COOKIE, LOCATION, ORIGIN, SET_COOKIE};
 use reqwest::{Client, Method, RequestBuilder, StatusCode, redirect};
 use runtime::clock::Clock;
+use sandbox::shop::Shop;
+use sandbox::visitor::Visitor;
 use sandbox::{eventually, in_system, labels_known};
 use scales::keeper::ScaleSettings;
 use scales::rights::OperateScales;
@@ -241,5 +243,23 @@ fn a_store_administrator_sees_scales_prints_labels_and_hangs_them() {
         assert_eq!(hung.status(), StatusCode::SEE_OTHER);
         store.says("tills 0/0, scales 1/1, labels 0/0").await;
         store.chain.stop().await;
+    });
+}
+
+#[test]
+fn a_new_store_says_that_it_has_no_prices() {
+    in_system(async {
+        let mut shop = Shop::empty(async |_| {}).await;
+        let store = shop.store.clone();
+        shop.chain().ensure_store(&store).await.expect("a store");
+        let server = shop.chain().store(&store).expect("it runs").clone();
+        access::sign_in::put(&server.database, "manager", Role::StoreAdmin, PASSWORD).await.expect("a person");
+        let address = nodes::serve_store("127.0.0.1:0", &LinkSettings::default(), &server, OpsToken::random(), false)
+            .await
+            .expect("it listens");
+        let manager = Visitor::sign_in(&format!("http://{address}"), "manager", PASSWORD).await.expect("a session");
+        let says_so = async || manager.page("/").await.contains("The store has no prices yet").then_some(());
+        eventually("the notice", PATIENCE, says_so).await;
+        shop.close().await;
     });
 }

@@ -35,6 +35,7 @@ prices-menu = Prices
 prices-note = Shows whether the store's latest prices have reached its tills, scales and shelf labels.
 prices-same = Everything shows the same prices: tills { $tills }, scales { $scales }, labels { $labels }.
 prices-differ = Some prices are out of date. Up to date: tills { $tills }, scales { $scales }, labels { $labels }.
+prices-none = The store has no prices yet.
 prices-stale = This data is out of date (age: { $age }). Check the Operations page.
 prices-unplanned = The latest changes have not reached the scales or the list of labels. If this lasts, check scales/planner on the Operations page.
 prices-unconfirmed = The latest prices were delivered, but there is no contact with: { $names }.

@@ -61,6 +61,8 @@ impl FiguresTemplate<'_> {
             l10n.tr_with("prices-stale", [("age", age(l10n, now.at_ms).into())])
         } else if !now.is_planned {
             l10n.tr("prices-unplanned")
+        } else if now.coherence.version == 0 {
+            l10n.tr("prices-none")
         } else if !now.coherence.is_whole() {
             l10n.tr_with("prices-differ", shares)
         } else if !silent.is_empty() {
