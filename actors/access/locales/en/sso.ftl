@@ -65,7 +65,7 @@ sso-access = Access
 sso-confirmed = Last confirmed
 sso-signed-out = Must sign in again
 sso-no-access = No group gives access
-sso-not-rechecked = Until { $time }: the provider gave no refresh token
+sso-not-rechecked = Until { $time }: the provider gave no refresh token. Try the extra parameter prompt=consent
 sso-unconfirmed = Until { $time }: the last recheck failed
 sso-block = Block
 sso-unblock = Unblock

@@ -65,7 +65,7 @@ sso-access = Доступ
 sso-confirmed = Последнее подтверждение
 sso-signed-out = Нужно войти снова
 sso-no-access = Ни одна группа не даёт доступа
-sso-not-rechecked = До { $time }: провайдер не выдал токен обновления
+sso-not-rechecked = До { $time }: провайдер не выдал токен обновления. Попробуйте дополнительный параметр prompt=consent
 sso-unconfirmed = До { $time }: последняя проверка не удалась
 sso-block = Заблокировать
 sso-unblock = Разблокировать

@@ -65,7 +65,7 @@ sso-access = Доступ
 sso-confirmed = Останнє підтвердження
 sso-signed-out = Треба ввійти знову
 sso-no-access = Жодна група не дає доступу
-sso-not-rechecked = До { $time }: провайдер не видав токен оновлення
+sso-not-rechecked = До { $time }: провайдер не видав токен оновлення. Спробуйте додатковий параметр prompt=consent
 sso-unconfirmed = До { $time }: остання перевірка не вдалася
 sso-block = Заблокувати
 sso-unblock = Розблокувати
