@@ -127,6 +127,11 @@ impl Rollout {
         taking_part.filter_map(|machine| machine.version).min() > Some(self.plan.version)
     }
 
+    /// The current stage waits for late machines until this moment.
+    pub fn patience_end_ms(&self) -> i64 {
+        self.stage_opened_ms + i64::from(self.plan.patience_minutes) * MINUTE_MS
+    }
+
     /// When the next stage opens, once the current one is done.
     pub fn next_stage_ms(&self) -> Option<i64> {
         Some(self.stage_done_ms? + i64::from(self.plan.soak_minutes) * MINUTE_MS)
@@ -148,7 +153,7 @@ impl Rollout {
             return;
         }
         if self.stage_done_ms.is_none() {
-            let has_patience = now_ms - self.stage_opened_ms < i64::from(self.plan.patience_minutes) * MINUTE_MS;
+            let has_patience = now_ms < self.patience_end_ms();
             if has_patience && states.iter().any(|state| state.is_pending()) {
                 return;
             }

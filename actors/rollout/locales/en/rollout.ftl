@@ -38,6 +38,7 @@ phase-failed = Version { $version } failed in stage { $stage } of { $stages }
 phase-unproven = No machine took version { $version } in stage { $stage } of { $stages }
 phase-finished = Version { $version } has passed all stages
 advice-running = Each store’s server goes first. Its tills follow between shifts.
+advice-patience = This stage waits for late machines until { $time }.
 advice-soaking = This stage is done. The next one opens at { $time }.
 advice-stopped = No further machine switches until you resume.
 advice-failed = No further machine switches. Fix the cause and resume, or roll out another version.

@@ -12,6 +12,7 @@ use link::datasets::table::TableDatasets;
 use messages::v1::business::Directory;
 use program::directory::DirectoryCache;
 use program::hq_location::HqLocation;
+use runtime::clock::Clock;
 use runtime::disk::Disk;
 use tokio::io::AsyncReadExt;
 use web::report::{ReportBuilder, render};
@@ -19,7 +20,7 @@ use web::texts::{Language, Localizer};
 
 use crate::keys::ReleaseSigner;
 use crate::office::{releases, rollouts};
-use crate::pages::progress::{headline, state_text};
+use crate::pages::progress::{headline, state_note, state_text, timed_advice};
 use crate::release::{self, ReleaseVersion, this_platform};
 use crate::rules::{DEFAULT_PATIENCE_MINUTES, DEFAULT_SOAK_MINUTES, DEFAULT_STAGES, FailedMachines, RolloutPlan};
 use crate::wire::CHUNK_BYTES;
@@ -27,6 +28,9 @@ use crate::wire::CHUNK_BYTES;
 /// The log of changes has no name for a command.
 const WHO: &str = "";
 const VERSION_TIMEOUT: Duration = Duration::from_secs(30);
+/// A program begins like ELF, like 64-bit Mach-O, or like a script.
+const PROGRAM_MAGICS: [&[u8]; 3] = [b"\x7fELF", b"\xcf\xfa\xed\xfe", b"#!"];
+const MAGIC_BYTES: u64 = 4;
 /// SQLite has no queue for its lock, so without a pause an upload could keep the running head office from writing.
 const CHUNK_PAUSE: Duration = Duration::from_millis(10);
 
@@ -91,14 +95,17 @@ impl RolloutAction {
             }
             RolloutAction::Sign(arguments) => println!("{}", arguments.sign().await?.display()),
             RolloutAction::Upload { file } => upload(at, &file).await?,
-            RolloutAction::Remove { version } => releases::remove(&at.existing().await?, WHO, version).await?,
+            RolloutAction::Remove { version } => {
+                releases::remove(&at.existing().await?, WHO, version).await?;
+                println!("{version} is removed");
+            }
             RolloutAction::Start { version, stages, soak_minutes, patience_minutes } => {
                 let database = at.existing().await?;
                 let plan = RolloutPlan { version, stages, soak_minutes, patience_minutes };
                 rollouts::start(&database, &*directory(&database).await?, WHO, plan).await?;
                 println!("the rollout of {version} has begun; follow it with `hq-node rollout status`");
             }
-            RolloutAction::Status => return print_status(&at.existing().await?).await,
+            RolloutAction::Status => return print_status(&at.existing().await?, &at.clock().await?).await,
             RolloutAction::Stop => {
                 rollouts::stop(&at.existing().await?, WHO).await?;
                 println!("the rollout is stopped; switches that have begun will finish");
@@ -118,9 +125,10 @@ impl SignReleaseArgs {
     async fn sign(self) -> anyhow::Result<PathBuf> {
         let signer = ReleaseSigner::read(&self.key).with_context(|| format!("the key {}", self.key.display()))?;
         let program = self.program.canonicalize().with_context(|| format!("the program {}", self.program.display()))?;
+        check_runnable(&program).await.with_context(|| format!("{} cannot be signed", self.program.display()))?;
         let version = match self.version {
             Some(version) => version,
-            None => ask_version(&program).await.context("the program does not tell its version; give --version")?,
+            None => ask_version(&program).await?,
         };
         let platform = self.platform.unwrap_or_else(this_platform);
         let output = self.output.unwrap_or_else(|| format!("openstore-{version}-{platform}.release").into());
@@ -130,10 +138,20 @@ impl SignReleaseArgs {
     }
 }
 
+async fn check_runnable(program: &Path) -> anyhow::Result<()> {
+    let mut head = Vec::new();
+    tokio::fs::File::open(program).await?.take(MAGIC_BYTES).read_to_end(&mut head).await?;
+    anyhow::ensure!(PROGRAM_MAGICS.iter().any(|magic| head.starts_with(magic)), "it is not a program");
+    Ok(())
+}
+
 async fn ask_version(program: &Path) -> anyhow::Result<ReleaseVersion> {
     let asking = tokio::process::Command::new(program).arg("--version").kill_on_drop(true).output();
-    let answer = String::from_utf8(tokio::time::timeout(VERSION_TIMEOUT, asking).await??.stdout)?;
-    Ok(answer.trim().strip_prefix("store-node ").context("it is not store-node")?.parse()?)
+    let ended = tokio::time::timeout(VERSION_TIMEOUT, asking).await.ok().and_then(Result::ok);
+    let output = ended.filter(|output| output.status.success());
+    let output = output.context("the program does not run here, so give its --version and --platform")?;
+    let answer = String::from_utf8_lossy(&output.stdout);
+    Ok(answer.trim().strip_prefix("store-node ").context("the program is not store-node")?.parse()?)
 }
 
 async fn directory(database: &Database) -> anyhow::Result<Arc<Directory>> {
@@ -153,7 +171,7 @@ async fn upload(at: &HqLocation, path: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
-async fn print_status(database: &Database) -> anyhow::Result<ExitCode> {
+async fn print_status(database: &Database, clock: &Clock) -> anyhow::Result<ExitCode> {
     let l10n = Localizer::new(&crate::TEXTS, Language::En);
     for release in releases::list(&database.reader).await? {
         println!("release {} for {}, signed by {}", release.version, release.platform, release.key);
@@ -169,9 +187,9 @@ async fn print_status(database: &Database) -> anyhow::Result<ExitCode> {
         .count("stage", |machine| machine.stage)
         .text("version", |machine| machine.version.map(String::from).unwrap_or_default())
         .text("state", |machine| state_text(&l10n, &machine.progress))
-        .text("detail", |machine| machine.progress.detail.clone());
+        .text("detail", |machine| state_note(&l10n, &machine.progress));
     let lines = render::text(&table.table());
     let (without_totals, _) = lines.trim_end().rsplit_once('\n').unwrap_or_default();
-    println!("{}\n{without_totals}", headline(&l10n, rollout));
+    println!("{}\n{}\n{without_totals}", headline(&l10n, rollout), timed_advice(&l10n, rollout, clock));
     Ok(if rollout.phase.has_halted() { ExitCode::FAILURE } else { ExitCode::SUCCESS })
 }

@@ -111,6 +111,7 @@ impl LocalInstallation {
         record((tries >= TRIES_MAX).then(|| UpgradeState::WentBack.because(given_up)))?;
 
         if let Err(failure) = self.prepare(&order.build, node_folders) {
+            tracing::warn!(state = ?failure.state, cause = %failure.detail, "the trial cannot begin");
             node_folders.iter().try_for_each(|folder| snapshot::discard(folder))?;
             return record(Some(failure));
         }
@@ -118,10 +119,18 @@ impl LocalInstallation {
         let verdict = self.watch(&order.build, stop).await;
         match verdict.unwrap_or_else(|error| TrialVerdict::NotReady(format!("it cannot be run: {error}"))) {
             TrialVerdict::Passed => {
+                tracing::info!(version = %order.build.version, "the release has passed its trial");
                 self.folder.save_state(&InstallState { installed: Some(order.build.clone()), trial: None })
             }
-            TrialVerdict::Inconclusive => Ok(()),
-            TrialVerdict::NotReady(cause) => record(Some(UpgradeState::WentBack.because(cause))),
+            TrialVerdict::Inconclusive => {
+                tracing::warn!(tries, "the trial was cut off or had no line, so the machine goes back");
+                Ok(())
+            }
+            TrialVerdict::NotReady(cause) => {
+                let log = self.folder.0.join(LOG_FILE);
+                tracing::warn!(?cause, log = %log.display(), "the release has failed, so the machine goes back");
+                record(Some(UpgradeState::WentBack.because(cause)))
+            }
         }
     }
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use askama::Template;
+use runtime::clock::Clock;
 use web::components::dotted;
 use web::forms::{Form, button};
 use web::page_layout::ROWS_SHOWN;
@@ -45,6 +46,21 @@ pub(super) fn advice(l10n: &Localizer, rollout: &Rollout) -> String {
     l10n.tr(&format!("advice-{}", <&str>::from(rollout.phase)))
 }
 
+/// The advice for a running rollout also says when it goes on.
+pub(crate) fn timed_advice(l10n: &Localizer, rollout: &Rollout, clock: &Clock) -> String {
+    if rollout.phase != RolloutPhase::Running {
+        return advice(l10n, rollout);
+    }
+    let with_time = |key: &str, at_ms: i64| l10n.tr_with(key, [("time", l10n.time(at_ms, clock).into())]);
+    match rollout.next_stage_ms() {
+        Some(at_ms) => with_time("advice-soaking", at_ms),
+        None if clock.now_ms() < rollout.patience_end_ms() => {
+            format!("{} {}", advice(l10n, rollout), with_time("advice-patience", rollout.patience_end_ms()))
+        }
+        None => advice(l10n, rollout),
+    }
+}
+
 fn text_key(prefix: &str, state: UpgradeState) -> String {
     format!("{prefix}-{}", <&str>::from(state).replace('_', "-"))
 }
@@ -54,16 +70,17 @@ pub(crate) fn state_text(l10n: &Localizer, progress: &UpgradeProgress) -> String
     if progress.state == UpgradeState::Downloading { format!("{name}, {} %", progress.percent) } else { name }
 }
 
+pub(crate) fn state_note(l10n: &Localizer, progress: &UpgradeProgress) -> String {
+    let remedy = l10n.find(&text_key("remedy", progress.state)).unwrap_or_default();
+    dotted(&[&remedy, &progress.detail])
+}
+
 pub(super) fn summary(l10n: &Localizer, site: &Site, overview: &RolloutOverview) -> askama::Result<String> {
     let Some(rollout) = &overview.rollout else { return Ok(String::new()) };
     let tone = match rollout.phase {
         RolloutPhase::Running | RolloutPhase::Finished => "done",
         RolloutPhase::Stopped | RolloutPhase::Unproven => "notice",
         RolloutPhase::Failed => "warning",
-    };
-    let advice = match rollout.next_stage_ms().filter(|_| rollout.phase == RolloutPhase::Running) {
-        Some(at_ms) => l10n.tr_with("advice-soaking", [("time", l10n.time(at_ms, &site.clock).into())]),
-        None => advice(l10n, rollout),
     };
 
     let mut buttons = Vec::new();
@@ -81,7 +98,7 @@ pub(super) fn summary(l10n: &Localizer, site: &Site, overview: &RolloutOverview)
     let summary = RolloutSummary {
         headline: headline(l10n, rollout),
         tone,
-        advice,
+        advice: timed_advice(l10n, rollout, &site.clock),
         stages: (1..=rollout.stage_count()).map(|stage| stage_bar(l10n, rollout, &overview.machines, stage)).collect(),
         buttons: Form::post("", super::PATH, buttons).html(l10n)?,
         footnote: is_cut.then(|| l10n.tr_with("machines-cut", [("rows", ROWS_SHOWN.into())])),
@@ -124,6 +141,5 @@ fn state_cell(l10n: &Localizer, progress: &UpgradeProgress) -> Cell {
         state if state.is_left_out() => "warn",
         _ => "",
     };
-    let remedy = l10n.find(&text_key("remedy", progress.state)).unwrap_or_default();
-    Cell::text(state_text(l10n, progress)).tone(tone).note(dotted(&[&remedy, &progress.detail]))
+    Cell::text(state_text(l10n, progress)).tone(tone).note(state_note(l10n, progress))
 }

@@ -80,10 +80,12 @@ fn fault_a_chain_is_upgraded_through_bad_releases_a_cut_line_and_power_cuts() {
         server.remove("stall");
         let status = chain.reaches("failed", &[("S1", "went_back")]).await;
         assert!(status.contains("exit status: 3") && status.contains("a library is missing"), "{status}");
+        assert!(processes[0].said().contains("the release has failed, so the machine goes back"));
         assert_eq!(counter.starts() + &whole_store.starts(), "", "the failure has stopped the rollout");
 
         chain.admin.submit("/upgrades", &[("do", "resume")]).await;
         chain.reaches("running", &[("S1", "upgraded"), ("S1/1", "waits_for_shift"), ("S2", "waiting")]).await;
+        assert!(chain.rollout(&["status"]).contains("This stage waits for late machines until"));
         let received = line.received() - received_before;
         println!("{received} bytes came down the line for a release of {PADDING_BYTES}");
         assert!((PADDING_BYTES..PADDING_BYTES * 3 / 2).contains(&received), "it travels once, and resumes");
@@ -190,6 +192,13 @@ fn fault_machines_that_hang_lack_room_or_take_no_part_are_named_and_passed() {
         skip().await;
         chain.reaches("running", &[("S3", "disk_full"), ("S4", "went_back")]).await;
         assert!(servers.iter_mut().all(|server| server.is_running()));
+
+        assert!(chain.rollout(&["status"]).contains("Make room and resume"));
+
+        let not_signed = chain.try_rollout(&["sign", "hq.toml", "--key", "ours.key", "--version", &version]);
+        assert!(not_signed.unwrap_err().message.contains("hq.toml cannot be signed: it is not a program"));
+        let not_signed = chain.try_rollout(&["sign", binary("hq-node").to_str().unwrap(), "--key", "ours.key"]);
+        assert!(not_signed.unwrap_err().message.contains("the program is not store-node"));
 
         assert!(chain.try_rollout(&["remove", &version]).unwrap_err().message.contains("Stop its rollout first"));
         chain.rollout(&["stop"]);
