@@ -6,6 +6,7 @@ mod customer_orders;
 mod demo;
 mod faultproxy;
 mod features;
+mod hosts;
 mod licensing;
 mod managing;
 mod outages;
@@ -31,3 +32,6 @@ mod time_zones;
 mod touch;
 mod trade_days;
 mod units;
+
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

@@ -9,9 +9,9 @@ use rust_decimal::Decimal;
 use serde_json::Value;
 use tokio::time::Instant;
 
-use crate::chain::{HostedChain, OPENING_BALANCE, OfficeClient, ask_office, database_url, program_path, until};
-use crate::host::{Host, OFFICES, SHOPS};
-use crate::trading::{WEB_CARD, card_of};
+use crate::hosts::chain::{HostedChain, OPENING_BALANCE, OfficeClient, ask_office, database_url, program_path, until};
+use crate::hosts::host::{Host, OFFICES, SHOPS};
+use crate::hosts::trading::{WEB_CARD, card_of};
 
 /// A place where each receipt must count once.
 #[derive(Clone, Copy, Debug, strum::Display)]

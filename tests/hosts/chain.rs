@@ -10,8 +10,8 @@ use sandbox::program::{Program, binary};
 use sandbox::terminal::MILK;
 use serde_json::{Value, json};
 
-use crate::host::{BROKERS, DATABASES, Host, OFFICES, SHOPS, all_hosts, names, network};
-use crate::trading::{SalesTally, WEB_CARD, card_of};
+use crate::hosts::host::{BROKERS, DATABASES, Host, OFFICES, SHOPS, all_hosts, names, network};
+use crate::hosts::trading::{SalesTally, WEB_CARD, card_of};
 
 const DEPLOY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../deploy/hosts");
 const TOKEN: &str = "a-long-token-of-programs-and-operators";

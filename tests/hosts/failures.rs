@@ -5,9 +5,9 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use tokio::time::{Instant, sleep};
 
-use crate::audit::{LEDGERS, Ledger, recovery, stream_recovery};
-use crate::chain::{HostedChain, database_step, leader, until, until_ready};
-use crate::host::{BROKERS, DATABASES, Host, OFFICES, SHOPS, cut, network};
+use crate::hosts::audit::{LEDGERS, Ledger, recovery, stream_recovery};
+use crate::hosts::chain::{HostedChain, database_step, leader, until, until_ready};
+use crate::hosts::host::{BROKERS, DATABASES, Host, OFFICES, SHOPS, cut, network};
 
 /// This outlasts every lease, and the minute within which a supervisor counts restarts.
 const LONG_OUTAGE: Duration = Duration::from_secs(70);

@@ -9,8 +9,8 @@ use portable_pty::CommandBuilder;
 use sandbox::terminal::{CASH, Terminal};
 use tokio::time::{Instant, sleep};
 
-use crate::chain::{HostedChain, OfficeClient, TILL_TOKEN, program_path, until};
-use crate::host::{Host, NETWORK, SHOPS};
+use crate::hosts::chain::{HostedChain, OfficeClient, TILL_TOKEN, program_path, until};
+use crate::hosts::host::{Host, NETWORK, SHOPS};
 
 pub(crate) const WEB_CARD: &str = "7000";
 const CUSTOMER_KEY: &str = "\x1bOS";

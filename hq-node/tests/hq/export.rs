@@ -16,7 +16,7 @@ const DOWNGRADE: &str = "DROP TABLE exchange_partner; DROP TABLE exchange_entry;
 fn a_database_from_before_the_exchange_is_exported_and_not_upgraded() {
     let folder = tempfile::tempdir().unwrap();
     let exchange = |arguments: &str| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_hq-node"));
+        let mut command = Command::new(sandbox::program::binary("hq-node"));
         command.current_dir(&folder).args(["exchange", "--data", "."]).args(arguments.split(' '));
         let output = command.output().unwrap();
         String::from_utf8([output.stdout, output.stderr].concat()).unwrap()

@@ -36,7 +36,7 @@ impl Office {
 
     /// What the command printed, or its complaint.
     async fn licence(&self, arguments: &str) -> Result<String, String> {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_hq-node"));
+        let mut command = Command::new(sandbox::program::binary("hq-node"));
         command.current_dir(self.folder.path()).arg("licence").args(arguments.split(' '));
         let output = tokio::process::Command::from(command).output().await.unwrap();
         let text = |bytes| String::from_utf8(bytes).unwrap();

@@ -345,7 +345,7 @@ async fn an_item_by_hand() {
 }
 
 fn command(data: &Path, arguments: &[&str]) -> (bool, String) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_hq-node"));
+    let mut command = Command::new(sandbox::program::binary("hq-node"));
     let done = command.args(arguments).arg("--data").arg(data).output().unwrap();
     let text = [done.stdout, done.stderr].map(|bytes| String::from_utf8(bytes).unwrap()).concat();
     (done.status.success(), text)

@@ -31,7 +31,7 @@ impl TestProvider {
         assert!(std::env::var_os("OIDC_PROVIDER").is_some(), "OIDC_PROVIDER is not set");
         let folder = tempfile::tempdir().expect("a folder");
         let port = free_port();
-        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/access/sso/provider.mjs");
+        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../actors/access/tests/access/sso/provider.mjs");
         let mut program = Program::begin("node".as_ref(), &[script, &port.to_string()], folder.path().join("log"));
         program.listens(port).await;
 

@@ -45,7 +45,7 @@ fn channels_from_pages_deliver_at_once_and_after_a_crash() {
         let url = format!("http://127.0.0.1:{hook_port}/in");
         owner.submit(NEW_HOOK, &[("name", "bi"), ("url", &url), ("events", "receipt.closed")]).await;
         let secret = format!("whsec_{}", between(&owner.page(HOOK).await, "whsec_", "<"));
-        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/dispatch/receiver.py");
+        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../actors/dispatch/tests/dispatch/receiver.py");
         let args = [script, &mail_port, &hook_port.to_string(), &secret];
         let mut receiver = Program::begin(Path::new(&python), &args, shop.folder.path().join("received"));
         receiver.listens(hook_port).await;

@@ -43,7 +43,7 @@ fn alarms_receipts_and_saved_reports_arrive_and_outlive_a_refusal_and_a_crash() 
         let folder = tempfile::tempdir().expect("a folder");
         let [mail, hook] = [free_port(), free_port()];
         let args = [
-            concat!(env!("CARGO_MANIFEST_DIR"), "/tests/dispatch/receiver.py"),
+            concat!(env!("CARGO_MANIFEST_DIR"), "/../actors/dispatch/tests/dispatch/receiver.py"),
             &mail.to_string(),
             &hook.to_string(),
             SECRET,

@@ -10,11 +10,11 @@ use processing::machine::subordinate::{Subordinate, SyncStatus};
 use processing::rules::ledger::transfer::{TransferCode, VOID_PENDING};
 use processing::rules::ledger::{Account, AccountId, AccountKind, Ledger, LedgerLot, OperationId, TransferId};
 
-use crate::ghost::{MONEY, POINTS};
-use crate::node::Node;
-use crate::shown::movement;
-use crate::till::card_number;
-use crate::world::{Event, MINUTE_MS, World};
+use crate::sim::ghost::{MONEY, POINTS};
+use crate::sim::node::Node;
+use crate::sim::shown::movement;
+use crate::sim::till::card_number;
+use crate::sim::world::{Event, MINUTE_MS, World};
 
 /// What only grows.
 #[derive(Debug, Default)]
@@ -311,7 +311,7 @@ impl World {
         let mut has: BTreeMap<(usize, u32), i64> = BTreeMap::new();
         let mut card_of: BTreeMap<u64, usize> =
             (0..self.plan.cards).map(|card| (self.ghost.owner_at_till(card), self.ghost.leader(card))).collect();
-        for card in self.plan.cards..self.plan.cards + crate::till::WALK_INS {
+        for card in self.plan.cards..self.plan.cards + crate::sim::till::WALK_INS {
             // Numbered by a store, and perhaps opened at the desk as well.
             let met = root.customers().filter(|customer| customer.name.is_empty() && customer.owner >> 43 == 1);
             let number = card_number(card);

@@ -8,10 +8,10 @@ use messages::v1::accounts::Identification;
 use processing::machine::award_history::LimitedRules;
 use uuid::Uuid;
 
-use crate::ghost::POINTS;
-use crate::scenarios::script;
-use crate::till::card_number;
-use crate::world::{MINUTE_MS, SECOND_MS, World};
+use crate::sim::ghost::POINTS;
+use crate::sim::scenarios::script;
+use crate::sim::till::card_number;
+use crate::sim::world::{MINUTE_MS, SECOND_MS, World};
 
 /// Points of the last day with any, and the last day of each campaign.
 type GivenAt = (Option<(NaiveDate, Money)>, Vec<(u32, NaiveDate)>);
@@ -126,7 +126,7 @@ pub(crate) fn a_newcomer_whom_the_root_knew() {
     world.pass(SECOND_MS);
     let backup = world.root.disk.copy();
     world
-        .root_does(|root, _| root.open_customer(crate::desk::customer(card)))
+        .root_does(|root, _| root.open_customer(crate::sim::desk::customer(card)))
         .expect("the root is up")
         .expect("it is new");
     world.reads_card(1, card);

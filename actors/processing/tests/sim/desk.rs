@@ -9,9 +9,9 @@ use processing::machine::root::{DeskAction, DeskError, DeskOutcome, DeskRequest,
 use processing::rules::ledger::transfer::{LotTerms, NEVER};
 use processing::rules::ledger::{AccountId, AccountKind, OperationId, TransferId};
 
-use crate::ghost::{MONEY, POINTS};
-use crate::till::card_number;
-use crate::world::{Event, SECOND_MS, World};
+use crate::sim::ghost::{MONEY, POINTS};
+use crate::sim::till::card_number;
+use crate::sim::world::{Event, SECOND_MS, World};
 
 const EVERY_MS: u64 = 60 * SECOND_MS;
 
@@ -295,7 +295,7 @@ impl World {
 
     /// Somebody whom stores know only by number comes to the desk.
     fn desk_opens(&mut self) {
-        let card = self.plan.cards + self.random.index(crate::till::WALK_INS);
+        let card = self.plan.cards + self.random.index(crate::sim::till::WALK_INS);
         let done = self.root_does(|root, _| root.open_customer(customer(card)));
         self.note(|| format!("desk: {} is opened: {done:?}", card_number(card)));
     }

@@ -2,7 +2,7 @@
 
 use processing::machine::root::{Root, RootPolicy};
 
-use crate::world::{Event, HOUR_MS, MINUTE_MS, SECOND_MS, World};
+use crate::sim::world::{Event, HOUR_MS, MINUTE_MS, SECOND_MS, World};
 
 /// A clock is wrong by at most this.
 const SKEW_MS: u64 = 2 * HOUR_MS;
@@ -27,11 +27,11 @@ impl World {
         for till in 0..self.tills.len() {
             let phase = self.random.below(10 * SECOND_MS);
             self.after(SECOND_MS + phase, Event::TillTick(till));
-            if self.plan.work != crate::plan::Work::Script {
+            if self.plan.work != crate::sim::plan::Work::Script {
                 self.after(10 * SECOND_MS + phase, Event::TillActs(till));
             }
         }
-        if self.plan.work == crate::plan::Work::All {
+        if self.plan.work == crate::sim::plan::Work::All {
             self.after(MINUTE_MS, Event::Desk);
         }
         self.after(30 * MINUTE_MS, Event::Look);

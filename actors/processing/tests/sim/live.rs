@@ -17,16 +17,16 @@ use runtime::clock::Clock;
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
-use crate::desk::ask;
 use crate::journal_store::JournalStore;
-use crate::life::Life;
-use crate::node::{DAY_MS, FIRST_DAY, NOON_MS};
-use crate::plan::Plan;
-use crate::run::{DONE_MS, Ended, SHOWN_MAX, clock};
-use crate::shop::ShopSays;
-use crate::spoils::{self, Spoilt};
-use crate::wire::Wire;
-use crate::world::{Event, HOUR_MS, MINUTE_MS, SECOND_MS, World};
+use crate::sim::desk::ask;
+use crate::sim::life::Life;
+use crate::sim::node::{DAY_MS, FIRST_DAY, NOON_MS};
+use crate::sim::plan::Plan;
+use crate::sim::run::{DONE_MS, Ended, SHOWN_MAX, clock};
+use crate::sim::shop::ShopSays;
+use crate::sim::spoils::{self, Spoilt};
+use crate::sim::wire::Wire;
+use crate::sim::world::{Event, HOUR_MS, MINUTE_MS, SECOND_MS, World};
 
 mod nodes;
 mod tills;
@@ -419,7 +419,7 @@ pub(crate) fn tell(plan: &Plan, seed: u64) -> String {
         log.iter().filter(|(_, line)| concerns(line)).map(|(ms, line)| format!("  {} {line}", clock(*ms))).collect();
     format!(
         "seed {seed} at {}: {}\nthe last events of it:\n{}\nagain: OPENSTORE_L1_FROM={seed} OPENSTORE_L1_SEEDS=1 OPENSTORE_L1_HOURS={} \
-         cargo test --workspace --test sim live_actors -- --nocapture",
+         cargo test --workspace --test processing live_actors -- --nocapture",
         clock(violation.at_ms),
         violation.sentence,
         lines[lines.len().saturating_sub(SHOWN_MAX)..].join("\n"),

@@ -2,9 +2,9 @@
 
 use harness::effort::some_of;
 
-use crate::plan::{Plan, Work};
-use crate::run::{Ended, run, run_all};
-use crate::spoils::Spoilt;
+use crate::sim::plan::{Plan, Work};
+use crate::sim::run::{Ended, run, run_all};
+use crate::sim::spoils::Spoilt;
 
 /// A mutant that was not noticed in this many seeds survives.
 const SEEDS_MAX: u64 = 40;
@@ -48,7 +48,7 @@ pub(crate) fn all_are_noticed(at_once: u64) {
 /// The same with the actors of production; from seed `from`, if it is said.
 pub(crate) fn live_are_noticed(plan: &Plan, from: Option<u64>, at_once: u64) {
     let kinds = LIVE.map(|(left, soonest)| (left, from.unwrap_or(soonest)));
-    are_noticed(&some_of(&kinds, 2), plan, crate::live::run, at_once);
+    are_noticed(&some_of(&kinds, 2), plan, crate::sim::live::run, at_once);
 }
 
 fn are_noticed(kinds: &[(Left, u64)], plan: &Plan, run: fn(&Plan, u64) -> Ended, at_once: u64) {

@@ -1,7 +1,7 @@
 //! What a run is like: how many nodes, which faults, which work.
 
-use crate::spoils::Spoilt;
-use crate::world::{HOUR_MS, MINUTE_MS, SECOND_MS};
+use crate::sim::spoils::Spoilt;
+use crate::sim::world::{HOUR_MS, MINUTE_MS, SECOND_MS};
 
 #[derive(Clone, Debug)]
 pub(crate) struct Line {

@@ -5,10 +5,10 @@ use domain::tender::Wallet;
 use processing::machine::root::{DeskAction, Root, RootPolicy};
 use processing::machine::wire::{RootReply, StoreMessage, ToRoot};
 
-use crate::ghost::MONEY;
-use crate::plan::{Plan, Work};
-use crate::scenarios::script;
-use crate::world::{Event, HOUR_MS, MINUTE_MS, SECOND_MS, World};
+use crate::sim::ghost::MONEY;
+use crate::sim::plan::{Plan, Work};
+use crate::sim::scenarios::script;
+use crate::sim::world::{Event, HOUR_MS, MINUTE_MS, SECOND_MS, World};
 
 /// Once failed: a few of them in the short run, all in the long one.
 pub(crate) const PLAIN_SEEDS: [u64; 8] = [1, 2, 4, 5, 10, 11, 12, 20];

@@ -3,10 +3,10 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Mutex;
 
-use crate::cores::on_all_cores;
-use crate::plan::Plan;
-use crate::shown::movement;
-use crate::world::{HOUR_MS, MINUTE_MS, SECOND_MS, Stats, Violation, World};
+use crate::sim::cores::on_all_cores;
+use crate::sim::plan::Plan;
+use crate::sim::shown::movement;
+use crate::sim::world::{HOUR_MS, MINUTE_MS, SECOND_MS, Stats, Violation, World};
 
 /// Events that a failure shows.
 pub(crate) const SHOWN_MAX: usize = 40;
@@ -85,7 +85,7 @@ pub(crate) fn tell(plan: &Plan, seed: u64, test: &str) -> String {
     lines.reverse();
     format!(
         "seed {seed} at {}: {}\nthe last events of it:\n{}\nthe root's last postings of it:\n  {}\nagain: OPENSTORE_SIM_SEED={seed} OPENSTORE_SIM_HOURS={} \
-         cargo test --workspace --test sim {test} -- --nocapture",
+         cargo test --workspace --test processing {test} -- --nocapture",
         clock(violation.at_ms),
         violation.sentence,
         lines.join("\n"),

@@ -10,11 +10,11 @@ use processing::machine::root::{DeskAction, RequestState, Root};
 use processing::machine::wire::WantTarget;
 use processing::rules::ledger::{AccountId, AccountKind, OperationId};
 
-use crate::desk::{ask, wallet};
-use crate::ghost::{MONEY, POINTS};
-use crate::plan::{Plan, Work};
-use crate::till::card_number;
-use crate::world::{Event, HOUR_MS, MINUTE_MS, SECOND_MS, World};
+use crate::sim::desk::{ask, wallet};
+use crate::sim::ghost::{MONEY, POINTS};
+use crate::sim::plan::{Plan, Work};
+use crate::sim::till::card_number;
+use crate::sim::world::{Event, HOUR_MS, MINUTE_MS, SECOND_MS, World};
 
 pub(crate) fn script(change: impl FnOnce(&mut Plan)) -> World {
     let mut plan = Plan::calm(Work::Script);

@@ -8,12 +8,12 @@ use processing::machine::wire::{RootReply, StoreMessage, ToRoot, WantTarget};
 use processing::rules::ledger::OperationId;
 use uuid::Uuid;
 
-use crate::node::{Commit, Node};
-use crate::plan::Plan;
-use crate::random::Random;
-use crate::shown::{short, short_answer, short_reply};
-use crate::spoils::{self, Spoilt, StoreFault};
-use crate::world::{Event, HOUR_MS, MINUTE_MS, SECOND_MS, World};
+use crate::sim::node::{Commit, Node};
+use crate::sim::plan::Plan;
+use crate::sim::random::Random;
+use crate::sim::shown::{short, short_answer, short_reply};
+use crate::sim::spoils::{self, Spoilt, StoreFault};
+use crate::sim::world::{Event, HOUR_MS, MINUTE_MS, SECOND_MS, World};
 
 /// How long a till's question waits for the root.
 const ASK_MS: u64 = 3 * SECOND_MS;

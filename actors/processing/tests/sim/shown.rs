@@ -9,9 +9,9 @@ use processing::machine::wire::{RootReply, StoreMessage};
 use processing::rules::ledger::transfer::{PENDING, Transfer, TransferCode, VOID_PENDING};
 use processing::rules::ledger::{AccountId, OperationId};
 
-use crate::checks::{is_customers, provisional};
-use crate::till::card_number;
-use crate::world::World;
+use crate::sim::checks::{is_customers, provisional};
+use crate::sim::till::card_number;
+use crate::sim::world::World;
 
 /// A message of a store.
 pub(crate) fn short(say: &StoreMessage) -> String {

@@ -11,7 +11,7 @@ use processing::machine::{InputTime, LedgerMachine, NodeId, derived};
 use processing::rules::ledger::transfer::{IMPORTED, Transfer, TransferCode};
 use processing::rules::ledger::{AccountId, AccountKind, TransferId};
 
-use crate::world::MINUTE_MS;
+use crate::sim::world::MINUTE_MS;
 
 /// A silent store loses its rights after this.
 const RECLAIM_MS: u64 = 30 * MINUTE_MS;

@@ -15,11 +15,11 @@ use processing::machine::date_of;
 use processing::rules::ledger::AccountKind;
 use uuid::Uuid;
 
-use crate::ghost::{MONEY, POINTS};
-use crate::plan::Work;
-use crate::shop::{ShopSays, TillSays};
-use crate::spoils::Spoilt;
-use crate::world::{Event, MINUTE_MS, SECOND_MS, World};
+use crate::sim::ghost::{MONEY, POINTS};
+use crate::sim::plan::Work;
+use crate::sim::shop::{ShopSays, TillSays};
+use crate::sim::spoils::Spoilt;
+use crate::sim::world::{Event, MINUTE_MS, SECOND_MS, World};
 
 const TICK_MS: u64 = 10 * SECOND_MS;
 /// A cashier does not wait longer for an answer.
@@ -384,7 +384,7 @@ impl World {
             format!("till {} settles {:x}: {kind:?} {} {amount}", till + 1, operation.as_u128(), card_number(card))
         });
         if let Err(sentence) = self.ghost.settled(card, asset, kind, amount) {
-            let wallet = crate::desk::wallet(asset, self.ghost.owner_at_till(card));
+            let wallet = crate::sim::desk::wallet(asset, self.ghost.owner_at_till(card));
             let rights = (1..=self.shops.len() as u32).map(|store| wallet.at(AccountKind::Escrow, store));
             let accounts: Vec<String> = rights.chain([wallet]).map(|account| account.to_string()).collect();
             let card = card_number(card);

@@ -9,8 +9,8 @@ use processing::machine::log::{RootNotice, StoreDocument};
 use rmpv::Value;
 use serde::de::DeserializeOwned;
 
-use crate::plan::{Plan, Work};
-use crate::world::{HOUR_MS, World};
+use crate::sim::plan::{Plan, Work};
+use crate::sim::world::{HOUR_MS, World};
 
 /// Fields that a reader takes for empty when they are not there.
 const OPTIONAL: [&str; 16] = [

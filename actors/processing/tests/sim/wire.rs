@@ -16,13 +16,13 @@ use processing::root_client::{AccountsSyncRpc, RootConnection};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 
-use crate::desk::store_name;
-use crate::life::Job;
-use crate::plan;
-use crate::random::Random;
-use crate::shown::{short, short_reply};
-use crate::spoils::{RootFault, Spoilt};
-use crate::versions::spoken;
+use crate::sim::desk::store_name;
+use crate::sim::life::Job;
+use crate::sim::plan;
+use crate::sim::random::Random;
+use crate::sim::shown::{short, short_reply};
+use crate::sim::spoils::{RootFault, Spoilt};
+use crate::sim::versions::spoken;
 
 /// Answers to one question and its doubles.
 const ANSWERS_MAX: usize = 4;

@@ -11,16 +11,16 @@ use processing::machine::book::space;
 use processing::machine::root::{PeerStanding, Root, RootOutput};
 use processing::machine::wire::{RootReply, StoreMessage, ToRoot};
 
-use crate::checks::Watch;
-use crate::desk::Desk;
-use crate::ghost::Ghost;
-use crate::node::{Commit, Node};
-use crate::plan::{Plan, Work};
-use crate::random::Random;
-use crate::shop::{Shop, ShopSays, TillSays};
-use crate::shown::short;
-use crate::spoils::{self, Spoilt};
-use crate::till::Till;
+use crate::sim::checks::Watch;
+use crate::sim::desk::Desk;
+use crate::sim::ghost::Ghost;
+use crate::sim::node::{Commit, Node};
+use crate::sim::plan::{Plan, Work};
+use crate::sim::random::Random;
+use crate::sim::shop::{Shop, ShopSays, TillSays};
+use crate::sim::shown::short;
+use crate::sim::spoils::{self, Spoilt};
+use crate::sim::till::Till;
 
 pub(crate) const SECOND_MS: u64 = 1000;
 pub(crate) const MINUTE_MS: u64 = 60 * SECOND_MS;

@@ -11,7 +11,7 @@ use sea_orm::{ConnectionTrait, Statement};
 
 use crate::journal_store::JournalStore;
 use crate::journal_store::memory::MemoryDisk;
-use crate::shop::{Customers, Node, fill, postgres, sqlite};
+use crate::store::shop::{Customers, Node, fill, postgres, sqlite};
 
 /// A cell of the book: table, column, its key, its bytes or its number.
 struct Cell {

@@ -10,7 +10,7 @@ use processing::store::{BookStore, DatabaseStore, TransferIndex};
 
 use crate::journal_store::JournalStore;
 use crate::journal_store::memory::MemoryDisk;
-use crate::shop::{Customers, Node, Random, postgres, sqlite};
+use crate::store::shop::{Customers, Node, Random, postgres, sqlite};
 
 #[tokio::test]
 async fn processing_store_is_the_same_in_every_kind() {

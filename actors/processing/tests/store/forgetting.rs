@@ -11,7 +11,7 @@ use runtime::clock::Clock;
 use runtime::node::{Node, Tree};
 use runtime::spec::{ChildSpec, Strategy};
 
-use crate::shop::{Customers, accounts};
+use crate::store::shop::{Customers, accounts};
 
 /// Few, so that ids are forgotten all the time.
 const RUN_IDS: usize = 300;

@@ -8,7 +8,7 @@ use processing::store::{BookStore, DatabaseStore, TransferIndex};
 
 use crate::journal_store::JournalStore;
 use crate::journal_store::memory::MemoryDisk;
-use crate::shop::{Customers, Node, postgres, sqlite};
+use crate::store::shop::{Customers, Node, postgres, sqlite};
 
 const RUN_IDS: usize = 400;
 

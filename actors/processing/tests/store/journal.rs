@@ -6,7 +6,7 @@ use processing::store::{AccountPage, Block, BookHead, StoreError};
 use crate::journal_store::JournalStore;
 use crate::journal_store::disk::FileDisk;
 use crate::journal_store::memory::MemoryDisk;
-use crate::shop::{Customers, Node, Random};
+use crate::store::shop::{Customers, Node, Random};
 
 fn batches(count: usize) -> Vec<(Block, Vec<AccountPage>, Vec<Posting>)> {
     let mut node = Node::default();

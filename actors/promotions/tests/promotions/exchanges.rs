@@ -3,7 +3,7 @@
 use sandbox::check;
 use serde_json::json;
 
-use crate::refunds::{add_tax, back, discount, offer, pay, reprice, sell, step};
+use crate::promotions::refunds::{add_tax, back, discount, offer, pay, reprice, sell, step};
 
 /// Three shirts for the price of two. All cost 30.00, except the largest.
 fn shirts() -> String {

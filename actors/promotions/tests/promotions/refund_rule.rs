@@ -8,7 +8,7 @@ use rand::{RngExt, SeedableRng};
 use sandbox::{FIXTURE, in_system, unexpected};
 use serde_json::{Value, json};
 
-use crate::refunds::{reprice, step};
+use crate::promotions::refunds::{reprice, step};
 
 /// Code, price, rate and group. Each comes in two sizes; the first has a least price, and the last is weighed.
 const GOODS: [(&str, &str, &str, &str); 5] = [

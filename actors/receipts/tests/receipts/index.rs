@@ -23,7 +23,7 @@ use sandbox::shop::Shop;
 use sandbox::visitor::Visitor;
 use serde_json::json;
 
-use crate::links;
+use crate::receipts::links;
 
 /// These are more than one block of a segment holds.
 const ITEMS: u32 = 700;

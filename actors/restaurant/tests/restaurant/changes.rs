@@ -13,7 +13,7 @@ use sandbox::cafe::*;
 use sandbox::in_system;
 use sandbox::paper::listed;
 
-use crate::checks::{pay_all, totals};
+use crate::restaurant::checks::{pay_all, totals};
 
 fn add_in_course(order: OrderId, dish: &str, course: u8) -> OrderCommand {
     OrderCommand::Add { order, check: None, choice: DishChoice::plain(dish), count: 1, seat: 0, course: Some(course) }

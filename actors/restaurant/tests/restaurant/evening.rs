@@ -15,7 +15,7 @@ use sandbox::terminal::{CASH, ESC, F2, F6, F7, F8, MILK, Terminal, UP};
 use serde_json::json;
 use web::ops::OpsToken;
 
-use crate::online::{ORDERS, OrderingSite};
+use crate::restaurant::online::{ORDERS, OrderingSite};
 
 const F3: &str = "\x1bOR";
 const F4: &str = "\x1bOS";
@@ -191,7 +191,7 @@ fn newer_and_older_tills_serve_online_orders_and_never_charge_a_prepaid_one() {
         use_earlier(true);
         let mut till = terminal(&cafe, &format!("127.0.0.1:{}", free_port()), OperatorRole::Cashier, false).await;
         till.shows("21 22 23").await;
-        let site = OrderingSite::connect(&cafe, &crate::menu_chain::owner(&cafe).await, "site").await;
+        let site = OrderingSite::connect(&cafe, &crate::restaurant::menu_chain::owner(&cafe).await, "site").await;
         let lines = json!([{ "dish": BORSCHT, "count": 1 }]);
         let prepaid = site.place("prepaid", &json!({ "dining": "takeaway", "is_prepaid": true, "lines": lines })).await;
         site.sees(&format!("{ORDERS}/{prepaid}"), |order| order["number"] == 13).await;

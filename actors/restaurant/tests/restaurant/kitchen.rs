@@ -9,7 +9,7 @@ use sandbox::cafe::*;
 use sandbox::visitor::Visitor;
 use sandbox::{in_system, until};
 
-use crate::screens::light;
+use crate::restaurant::screens::light;
 
 pub(crate) const SCREEN: &str = "/kitchen/screen";
 const PASS: &str = "/kitchen/pass";

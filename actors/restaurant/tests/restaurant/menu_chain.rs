@@ -12,7 +12,7 @@ use sandbox::{in_system, until};
 use serde_json::{Value, json};
 use web::rights::{Role, StoreScope};
 
-use crate::menu_setup::{grid, save};
+use crate::restaurant::menu_setup::{grid, save};
 
 const API: &str = "/api/v1/menu";
 

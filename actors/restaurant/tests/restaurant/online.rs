@@ -16,8 +16,8 @@ use sandbox::{in_system, until};
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-use crate::kitchen::{assert_has, paper};
-use crate::menu_chain::owner;
+use crate::restaurant::kitchen::{assert_has, paper};
+use crate::restaurant::menu_chain::owner;
 
 pub(crate) const ORDERS: &str = "/api/v1/online-orders";
 pub(crate) const RESERVATIONS: &str = "/api/v1/reservations";
@@ -137,7 +137,8 @@ pub(crate) async fn table_links(manager: &Visitor) -> Vec<String> {
 /// The café has one till and a floor plan. Its head office is on PostgreSQL if the tests have a server.
 fn with_site(test: impl AsyncFnOnce(&mut Cafe, &Visitor, &OrderingSite)) {
     in_system(async {
-        let mut cafe = Cafe::open(Plan { tills: 1, is_office_on_server: true, ..crate::touch::plan() }).await;
+        let mut cafe =
+            Cafe::open(Plan { tills: 1, is_office_on_server: true, ..crate::restaurant::touch::plan() }).await;
         let owner = owner(&cafe).await;
         let site = OrderingSite::connect(&cafe, &owner, "site").await;
         test(&mut cafe, &owner, &site).await;

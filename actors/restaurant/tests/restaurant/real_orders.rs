@@ -21,8 +21,8 @@ use sandbox::{PATIENCE, in_system, numbered_without_a_gap, sales, until};
 use serde_json::{Value, json};
 use stock::rules::recipe::Recipe;
 
-use crate::days::{serve, stations};
-use crate::online::{ORDERS, OrderingSite};
+use crate::restaurant::days::{serve, stations};
+use crate::restaurant::online::{ORDERS, OrderingSite};
 
 const INGREDIENT_CENTS: i64 = 13;
 
@@ -213,7 +213,7 @@ fn on_real_data_online_orders_are_reported_to_the_penny_with_their_food_cost() {
     let menu = menu();
     in_system(async {
         let mut cafe = open(&menu).await;
-        let site = OrderingSite::connect(&cafe, &crate::menu_chain::owner(&cafe).await, "site").await;
+        let site = OrderingSite::connect(&cafe, &crate::restaurant::menu_chain::owner(&cafe).await, "site").await;
         stock_up(&cafe, &menu).await;
         let mut cooked = Vec::new();
         for day in orders(&menu).chunk_by(|a, b| a.at.date() == b.at.date()) {

@@ -14,7 +14,7 @@ use sandbox::in_system;
 use sandbox::touch::{MISFITS, ScreenSize, Tablet, VIOLATIONS};
 use serde_json::json;
 
-use crate::online::{OrderingSite, RESERVATIONS, table_links};
+use crate::restaurant::online::{OrderingSite, RESERVATIONS, table_links};
 
 const TILL: TillId = TillId(1);
 const PHONE_SIZE: ScreenSize = ScreenSize { width: 390, height: 844 };
@@ -203,7 +203,7 @@ fn an_evening_by_touch_alone_outlasts_the_store_server() {
 fn a_party_that_has_reserved_orders_on_its_phone_and_the_waiter_accepts() {
     in_system(async {
         let mut evening = TouchEvening::begin().await;
-        let owner = crate::menu_chain::owner(&evening.cafe).await;
+        let owner = crate::restaurant::menu_chain::owner(&evening.cafe).await;
         let site = OrderingSite::connect(&evening.cafe, &owner, "site").await;
         let party = json!({ "name": "Lee", "guests": 6, "start": "2026-06-01T12:15:00+03:00", "note": "Birthday" });
         site.post(RESERVATIONS, "party", &party).await.expect("it is reserved");

@@ -8,7 +8,7 @@ use sandbox::in_system;
 use serde_json::json;
 use tui::key::{KeyCode, KeyEvent};
 
-use crate::online::{ORDERS, OrderingSite};
+use crate::restaurant::online::{ORDERS, OrderingSite};
 
 struct KeyedWaiter {
     cafe: Cafe,
@@ -84,7 +84,9 @@ fn a_delivery_keeps_its_details_through_a_bad_time_and_is_found_by_name() {
 fn keys_reject_one_online_order_and_accept_the_next() {
     in_system(async {
         let mut waiter = KeyedWaiter::begin().await;
-        let site = OrderingSite::connect(&waiter.cafe, &crate::menu_chain::owner(&waiter.cafe).await, "site").await;
+        let site =
+            OrderingSite::connect(&waiter.cafe, &crate::restaurant::menu_chain::owner(&waiter.cafe).await, "site")
+                .await;
         let order = json!({ "dining": "takeaway", "name": "Ann", "needs_acceptance": true, "lines": [{ "dish": "11", "count": 2 }] });
         site.place("first", &order).await;
         site.place("second", &order).await;

@@ -13,8 +13,8 @@ use sandbox::terminal::Terminal;
 use sandbox::{in_system, until};
 use serde_json::json;
 
-use crate::chain::{PADDING_BYTES, TestChain, TestMachine, close_shift, later};
-use crate::line::MeteredLine;
+use crate::rollout::chain::{PADDING_BYTES, TestChain, TestMachine, close_shift, later};
+use crate::rollout::line::MeteredLine;
 
 async fn sell_in_new_shift(till: &mut Terminal, sequence: u64) {
     till.open_shift().await;

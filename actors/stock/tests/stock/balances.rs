@@ -14,9 +14,9 @@ use sandbox::visitor::Visitor;
 use serde_json::{Value, json};
 use stock::Stock;
 
-use crate::cut_off::{all_handed_in, open_on_files, receive, set_line};
-use crate::debts::{ENTRIES, days_ago, money};
-use crate::restores::{BackedUpServer, ServerBackup};
+use crate::stock::cut_off::{all_handed_in, open_on_files, receive, set_line};
+use crate::stock::debts::{ENTRIES, days_ago, money};
+use crate::stock::restores::{BackedUpServer, ServerBackup};
 
 const ROUNDS: usize = 6;
 const STEPS_IN_ROUND: usize = 25;
@@ -154,7 +154,7 @@ fn on_every_day_the_balance_is_invoices_less_payments_less_credits_through_cuts_
         let admin = shop.visitor("admin").await;
         let random = StdRng::seed_from_u64(harness::effort::first_seed());
         let mut trial = BalanceTrial { shop, admin, local, random, known: Vec::new(), waiting: Vec::new() };
-        crate::debts::give_terms(&trial.stock(), 14).await;
+        crate::stock::debts::give_terms(&trial.stock(), 14).await;
         for round in 0..ROUNDS {
             trial.round(round % 3 == 1).await;
         }

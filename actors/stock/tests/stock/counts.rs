@@ -8,8 +8,8 @@ use sandbox::stock_room::{at, enter, open};
 use sandbox::visitor::Visitor;
 use serde_json::json;
 
-use crate::drafts::{DraftForm, cells, send_document};
-use crate::scenarios::sell;
+use crate::stock::drafts::{DraftForm, cells, send_document};
+use crate::stock::scenarios::sell;
 
 #[test]
 fn a_count_from_a_program_or_a_sheet_is_of_the_moment_when_it_was_sent() {

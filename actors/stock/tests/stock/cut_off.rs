@@ -14,8 +14,8 @@ use sandbox::stock_room::{at, enter, open};
 use sandbox::visitor::Visitor;
 use sandbox::{in_system, until};
 
-use crate::drafts::cells;
-use crate::restores::{BackedUpServer, ServerBackup};
+use crate::stock::drafts::cells;
+use crate::stock::restores::{BackedUpServer, ServerBackup};
 
 const WAITING: &str = "/stock/waiting";
 

@@ -16,7 +16,7 @@ use stock::Stock;
 use stock::suppliers::Supplier;
 use web::rights::Role;
 
-use crate::drafts::{DraftForm, cells};
+use crate::stock::drafts::{DraftForm, cells};
 
 const ACCOUNT: &str = "/stock/debts?supplier=1";
 pub(super) const ENTRIES: &str = "/api/v1/stock/suppliers/1/entries";

@@ -9,8 +9,8 @@ use sandbox::management::between;
 use sandbox::stock_room::{at, enter, open};
 use stock::suppliers::Supplier;
 
-use crate::costs::{day, refusal, with_books};
-use crate::drafts::{DraftForm, cells};
+use crate::stock::costs::{day, refusal, with_books};
+use crate::stock::drafts::{DraftForm, cells};
 
 #[derive(Clone, Copy)]
 enum Step {

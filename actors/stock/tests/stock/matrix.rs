@@ -10,7 +10,7 @@ use sandbox::visitor::{PASSWORD, Visitor};
 use serde_json::json;
 use stock::Stock;
 
-use crate::drafts::{DraftForm, cells};
+use crate::stock::drafts::{DraftForm, cells};
 
 const NEW_PRODUCT: &str = "/catalogue/product/edit";
 const TEE: [(&str, &str); 11] = [

@@ -18,8 +18,8 @@ use sandbox::in_system;
 use sandbox::model::{self, Event, EventKind};
 use stock::rules::recipe::Recipe;
 
-use crate::partitions::post_in_rivalry;
-use crate::turnover::assert_books_close;
+use crate::stock::partitions::post_in_rivalry;
+use crate::stock::turnover::assert_books_close;
 
 const STORES: [&str; 3] = ["S1", "S2", "S3"];
 /// The last but one is made ahead, the last when it is sold.

@@ -9,7 +9,7 @@ use sandbox::stock_room::{at, enter, open};
 use sandbox::visitor::Visitor;
 use serde_json::json;
 
-use crate::drafts::{DraftForm, cells, send_document};
+use crate::stock::drafts::{DraftForm, cells, send_document};
 
 #[test]
 fn ordered_invoiced_and_received_stand_side_by_side_and_risen_prices_are_marked() {
@@ -162,7 +162,7 @@ fn a_first_day_is_not_scaled_up_to_a_week_and_a_transfer_is_no_sale() {
         enter(&stock, document(StockDocumentKind::Delivery, "S1", at("08:00"), &[("MILK", 30, "10.00")])).await;
         let transfer = document(StockDocumentKind::Transfer, "S1", at("09:00"), &[("MILK", 24, "")]);
         enter(&stock, StockDocument { party: "W1".to_owned(), ..transfer }).await;
-        crate::scenarios::sell(&mut shop, "10:00", "MILK", 5, "1000.00").await;
+        crate::stock::scenarios::sell(&mut shop, "10:00", "MILK", 5, "1000.00").await;
 
         // Nine days at 29 a week need 37.3, and one piece is left.
         assert_eq!(cells(&admin, "/stock/orders?store=S1", &["per_week", "order"]).await, ["5 37"]);

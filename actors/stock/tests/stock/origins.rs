@@ -15,9 +15,9 @@ use serde_json::json;
 use stock::rules::recipe::Recipe;
 use web::report::ReportArguments;
 
-use crate::costs::{day, refusal, with_books};
-use crate::scenarios::{rows, sell};
-use crate::turnover::{report, total};
+use crate::stock::costs::{day, refusal, with_books};
+use crate::stock::scenarios::{rows, sell};
+use crate::stock::turnover::{report, total};
 
 fn sale(store: &str, sequence: u64, on: i64, whole: i64) -> Receipt {
     receipt((store, 1, sequence), day(on), false, &[("A".to_owned(), pieces(whole), Money::from_minor(3_000))])

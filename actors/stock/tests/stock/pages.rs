@@ -10,7 +10,7 @@ use sandbox::visitor::{PASSWORD, Visitor, shown_password};
 use serde_json::{Value, json};
 use web::rights::Role;
 
-use crate::scenarios::{rows, sell};
+use crate::stock::scenarios::{rows, sell};
 
 async fn status(visitor: &Visitor, path: &str) -> u16 {
     visitor.ask(Method::GET, path).send().await.expect("an answer").status().as_u16()

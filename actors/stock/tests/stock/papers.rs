@@ -6,8 +6,8 @@ use sandbox::in_system;
 use sandbox::stock_room::{at, enter, open};
 use serde_json::json;
 
-use crate::drafts::{DraftForm, cells, send_document};
-use crate::scenarios::sell;
+use crate::stock::drafts::{DraftForm, cells, send_document};
+use crate::stock::scenarios::sell;
 
 #[test]
 fn an_item_on_two_lines_has_one_book_figure_and_a_warning_if_it_moved_in_between() {

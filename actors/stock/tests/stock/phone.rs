@@ -9,7 +9,7 @@ use sandbox::stock_room::{at, enter, open};
 use sandbox::visitor::{PASSWORD, Visitor};
 use serde_json::{Value, json};
 
-use crate::scenarios::{rows, sell};
+use crate::stock::scenarios::{rows, sell};
 
 const MILK: &str = "4600000000015";
 const BREAD: &str = "4600000000022";

@@ -7,7 +7,7 @@ use sandbox::webhooks::Receiver;
 use sandbox::{in_system, until};
 use serde_json::{Value, json};
 
-use crate::drafts::send_document;
+use crate::stock::drafts::send_document;
 
 const DOCUMENTS: &str = "/api/v1/stock/documents";
 const SUPPLIERS: &str = "/api/v1/stock/suppliers";

@@ -8,7 +8,7 @@ use sandbox::visitor::Visitor;
 use sandbox::{in_system, until};
 use serde_json::json;
 
-use crate::drafts::{DraftForm, cells};
+use crate::stock::drafts::{DraftForm, cells};
 
 const DAY: &str = "from=2026-06-01&to=2026-06-01";
 const PRINTER: [(&str, &str); 5] =

@@ -14,8 +14,8 @@ use serde_json::json;
 use stock::Stock;
 use web::rights::Role;
 
-use crate::cut_off::{at_store, copied, receive, set_line};
-use crate::drafts::{DraftForm, cells};
+use crate::stock::cut_off::{at_store, copied, receive, set_line};
+use crate::stock::drafts::{DraftForm, cells};
 
 /// The shop's selling prices, and what its stock is worth at those. Any other amount on a page tells a cost.
 const PUBLIC_AMOUNTS: [&str; 5] = ["89.90", "45.50", "359.60", "449.50", "0.00"];

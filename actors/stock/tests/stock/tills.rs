@@ -7,8 +7,8 @@ use sandbox::shop::Shop;
 use sandbox::stock_room::{at, enter, open};
 use serde_json::{Value, json};
 
-use crate::cut_off::{copied, pieces_in_all};
-use crate::drafts::cells;
+use crate::stock::cut_off::{copied, pieces_in_all};
+use crate::stock::drafts::cells;
 
 const CUT: &str = r#"{"do":"link","between":["store","hq"],"up":false}"#;
 

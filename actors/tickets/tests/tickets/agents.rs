@@ -12,8 +12,8 @@ use tickets::ticket_error::TicketError;
 use tickets::wire::{ReceiptNeeds, TicketRequest};
 use uuid::Uuid;
 
-use crate::reports::assert_at_both;
-use crate::schedule::post;
+use crate::tickets::reports::assert_at_both;
+use crate::tickets::schedule::post;
 
 const PAGE: &str = "/tickets/agents";
 const FIRST: Uuid = Uuid::from_u128(1);

@@ -22,7 +22,7 @@ use tickets::wire::{BookingRequest, TicketRequest};
 use tokio::io::{AsyncBufReadExt, BufReader};
 use web::ops::OpsToken;
 
-use crate::touch::{galleries, plan_show};
+use crate::tickets::touch::{galleries, plan_show};
 
 const END: &str = "\x1b[F";
 const CTRL_R: &str = "\x12";
@@ -110,7 +110,7 @@ fn a_cashier_sells_reserves_and_refunds_and_goes_on_without_the_server() {
         house.set_up(setup(1)).await;
         let session = house.session(RED).await;
         let address = serve_terminals(&mut house).await;
-        let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../devices/emulators/testdata/emupos_printer.py");
+        let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../devices/emulators/testdata/emupos_printer.py");
         let mut printer =
             tokio::process::Command::new(std::env::var("EMUPOS_PYTHON").expect("EMUPOS_PYTHON names a Python"));
         let mut printer = printer

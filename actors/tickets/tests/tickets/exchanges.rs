@@ -18,7 +18,7 @@ use tickets::ticket_error::TicketError;
 use tickets::venue::bookings::BookingChannel;
 use tickets::wire::BookingRequest;
 
-use crate::schedule::post;
+use crate::tickets::schedule::post;
 
 const DAY: i64 = 24 * 60;
 

@@ -12,7 +12,7 @@ use tickets::plan::{HallDesign, SeatKind, StandingZone, pretix};
 use tickets::setup::{Gate, Season, TicketPrice, VenueSetup};
 use tickets::venue::Venue;
 
-use crate::plans::typed;
+use crate::tickets::plans::typed;
 
 fn now() -> VenueTime {
     "2026-06-01T12:00:00+03:00".parse().expect("a time")

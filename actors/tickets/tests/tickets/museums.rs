@@ -10,8 +10,8 @@ use tickets::ticket::TicketOrder;
 use tickets::ticket_error::TicketError;
 use tickets::wire::TicketRequest;
 
-use crate::exchanges::first_ticket;
-use crate::schedule::{june, post, sessions};
+use crate::tickets::exchanges::first_ticket;
+use crate::tickets::schedule::{june, post, sessions};
 
 #[test]
 fn slots_overlap_and_admit_within_their_window_and_a_slip_is_refunded() {

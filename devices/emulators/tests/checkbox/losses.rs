@@ -10,8 +10,8 @@ use devices::fiscal::{FiscalDevice, FiscalError, FiscalReceipt};
 use emulators::checkbox::CheckboxKind::{Sell, ServiceIn, ShiftOpen, ZReport};
 use emulators::fault::InjectedFault;
 
-use crate::line::Loss;
-use crate::{Bench, EDITIONS, is_found, money, sale};
+use crate::checkbox::line::Loss;
+use crate::checkbox::{Bench, EDITIONS, is_found, money, sale};
 
 /// Each step first looks whether it is done, as the till does.
 enum Step {

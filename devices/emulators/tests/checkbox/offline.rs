@@ -10,8 +10,8 @@ use emulators::checkbox::CheckboxKind::{Sell, ServiceIn, ShiftOpen, ZReport};
 use emulators::fault::InjectedFault;
 use tokio::time::Instant;
 
-use crate::trade::full_receipt;
-use crate::{Bench, money, sale};
+use crate::checkbox::trade::full_receipt;
+use crate::checkbox::{Bench, money, sale};
 
 #[tokio::test(start_paused = true)]
 async fn an_hour_with_restarts_and_a_new_shift_arrives_in_order_with_its_printed_numbers() {

@@ -10,7 +10,7 @@ use devices::{http, web_client};
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
-use crate::{Bench, EDITIONS, sale};
+use crate::checkbox::{Bench, EDITIONS, sale};
 
 /// Returns a driver that gets `answer` to each request whose first line has `route`. The emulator answers the rest.
 fn driver_hearing(bench: &Bench, route: &'static str, answer: &Value) -> Checkbox {

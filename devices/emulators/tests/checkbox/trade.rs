@@ -16,7 +16,7 @@ use emulators::fiscal::FiscalEmulator;
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-use crate::{Bench, EDITIONS, for_cash, is_found, money, piece, sale};
+use crate::checkbox::{Bench, EDITIONS, for_cash, is_found, money, piece, sale};
 
 fn with_taxes(mut line: FiscalLine, rates: [&str; 2]) -> FiscalLine {
     let rates = rates.map(|rate| rate.parse().expect("a rate"));

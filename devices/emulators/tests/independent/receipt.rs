@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::process::{Child, ChildStdin, ChildStdout, Command};
 
-use crate::label::scan;
+use crate::independent::label::scan;
 
 const FISCAL_QR: &str = "t=20261123T1200&s=179.80&fn=1&i=1&fp=1&n=1";
 

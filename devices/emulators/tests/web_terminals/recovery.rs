@@ -6,7 +6,7 @@ use devices::terminal::{CancelSignal, TerminalError, TerminalOperation, Terminal
 use emulators::bank::Cardholder;
 use tokio::time::{sleep, timeout};
 
-use crate::bench::{Bench, MAKERS, Maker, giving_back, money, sale};
+use crate::web_terminals::bench::{Bench, MAKERS, Maker, giving_back, money, sale};
 
 /// A till waits no longer for an outcome.
 const PATIENCE: Duration = Duration::from_secs(8);

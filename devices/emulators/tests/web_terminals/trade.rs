@@ -7,7 +7,7 @@ use devices::terminal::{CancelSignal, TerminalError, TerminalRequest, TerminalTo
 use emulators::bank::Cardholder;
 use tokio::time::{Instant, sleep};
 
-use crate::bench::{Bench, MAKERS, Maker, giving_back, money, sale};
+use crate::web_terminals::bench::{Bench, MAKERS, Maker, giving_back, money, sale};
 
 /// Makes every kind of payment, and settles.
 pub(crate) async fn trade_a_day(bench: &Bench) {

@@ -11,9 +11,9 @@ use emulators::bank::Cardholder;
 use serde_json::json;
 use tokio::process::Command;
 
-use crate::bench::{Bench, Maker, giving_back, money, sale};
-use crate::recovery::find_old_stripe_sales;
-use crate::trade::{cancel_a_sale, trade_a_day};
+use crate::web_terminals::bench::{Bench, Maker, giving_back, money, sale};
+use crate::web_terminals::recovery::find_old_stripe_sales;
+use crate::web_terminals::trade::{cancel_a_sale, trade_a_day};
 
 /// Records every kind of exchange for the script, which then sells for 12.34 with a tip of 1.00 and refunds 2.34.
 async fn ask_witness(maker: Maker, mut program: Command, script: &str) -> String {

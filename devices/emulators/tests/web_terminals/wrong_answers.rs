@@ -4,7 +4,7 @@ use devices::terminal::adyen::crypto::{NexoKey, RESPONSE};
 use devices::terminal::{TerminalError, adyen};
 use serde_json::{Value, json};
 
-use crate::bench::{Bench, MAKERS, Maker, money, sale};
+use crate::web_terminals::bench::{Bench, MAKERS, Maker, money, sale};
 
 /// Sets one field in each response of the terminal that has it, and seals the response again.
 fn change_adyen_field(bench: &Bench, pointer: &'static str, value: Value) {

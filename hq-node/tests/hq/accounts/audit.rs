@@ -19,7 +19,7 @@ impl At {
 }
 
 pub(super) fn hq(arguments: &[&str], at: Option<&At>) -> Output {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_hq-node"));
+    let mut command = Command::new(sandbox::program::binary("hq-node"));
     command.arg("accounts").args(arguments);
     if let Some(At { data, database }) = at {
         command.arg("--data").arg(data);

@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 use web::rights::{Role, StoreScope};
 
 use super::{NORTH_TOKEN, Office, command, encoded};
-use crate::pages::{apply, sell};
+use crate::hq::pages::{apply, sell};
 
 const FORM: &str = "application/x-www-form-urlencoded";
 

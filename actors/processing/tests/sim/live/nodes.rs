@@ -12,11 +12,11 @@ use processing::store_side::{RootSync, account_router};
 use runtime::spec::ChildSpec;
 
 use super::{FAR, Live};
-use crate::desk::store_name;
-use crate::life::{Life, Power, making, steady, tree};
-use crate::shop::ShopSays;
-use crate::wire::WireOf;
-use crate::world::Event;
+use crate::sim::desk::store_name;
+use crate::sim::life::{Life, Power, making, steady, tree};
+use crate::sim::shop::ShopSays;
+use crate::sim::wire::WireOf;
+use crate::sim::world::Event;
 
 impl Live {
     pub(super) fn seen(&self, who: &str, restored: bool) -> Option<HeadNote> {

@@ -7,9 +7,9 @@ use messages::v1::accounts::{OperationsTaken, ReleaseHold};
 use processing::machine::subordinate::Subordinate;
 
 use super::{Heard, Live};
-use crate::desk::store_name;
-use crate::shop::{ShopSays, TillSays};
-use crate::versions::spoken;
+use crate::sim::desk::store_name;
+use crate::sim::shop::{ShopSays, TillSays};
+use crate::sim::versions::spoken;
 
 impl Live {
     /// A till's question, to the actor that answers it.

@@ -5,7 +5,7 @@ use runtime::supervisor::SupervisorOrder;
 use rusqlite::Connection;
 
 use super::*;
-use crate::office::deliveries::{back_up, orders_file, restore};
+use crate::restaurant::office::deliveries::{back_up, orders_file, restore};
 
 #[test]
 fn an_order_that_cannot_reach_its_restaurant_is_rejected_and_never_cooked() {

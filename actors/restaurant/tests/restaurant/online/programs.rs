@@ -9,7 +9,7 @@ use restaurant::order_error::OrderError;
 use sandbox::webhooks::Receiver;
 
 use super::*;
-use crate::kitchen::{SCREEN, press, set_routes, shows};
+use crate::restaurant::kitchen::{SCREEN, press, set_routes, shows};
 
 #[test]
 fn a_delivery_that_is_sent_eight_times_is_cooked_once_and_a_webhook_hears_of_each_step() {

@@ -104,7 +104,7 @@ fn a_large_party_takes_all_its_tables_until_it_moves() {
 fn a_table_is_held_for_real_minutes_when_summer_time_ends_or_begins() {
     in_system(async {
         let clock = Clock::machine_at("2026-10-24T12:00:00Z".parse().unwrap());
-        let cafe = Cafe::open(Plan { clock, ..crate::touch::plan() }).await;
+        let cafe = Cafe::open(Plan { clock, ..crate::restaurant::touch::plan() }).await;
         let business = Business {
             name: "Night café".to_owned(),
             country: "other".to_owned(),

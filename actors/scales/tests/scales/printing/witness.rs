@@ -19,7 +19,7 @@ fn render_and_scan(zpl: &[String], measures: [&str; 3]) -> Vec<String> {
     let file = folder.path().join("labels.zpl");
     std::fs::write(&file, zpl.concat()).unwrap();
     let library = std::env::var("ZPL_RENDERER").expect("ZPL_RENDERER names the folder of zpl-renderer-js");
-    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/render_zpl.js");
+    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../actors/scales/tests/render_zpl.js");
     assert!(Command::new("node").arg(script).arg(library).arg(file).args(measures).status().unwrap().success());
     (0..zpl.len()).map(|index| scan(&folder.path().join(format!("{index}.png")))).collect()
 }

@@ -49,7 +49,7 @@ async fn trade(merchant: &Merchant, payment: &str) {
 async fn ask_library(task: &Value) -> Vec<Verdict> {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(file.path(), task.to_string()).unwrap();
-    let package = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let package = Path::new(env!("CARGO_MANIFEST_DIR")).join("../actors/tickets");
     let mut python = Command::new(std::env::var("STRIPE_PYTHON").expect("STRIPE_PYTHON names a Python"));
     python.arg("-B").arg(package.join("tests/tickets/checkout/witness.py")).arg(file.path());
     python.env("PYTHONPATH", package.join("../../devices/emulators/tests/web_terminals"));

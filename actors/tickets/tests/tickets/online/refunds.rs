@@ -5,7 +5,7 @@ use emulators::stripe::checkout::RefundMode;
 use sandbox::visitor::Visitor;
 
 use super::*;
-use crate::schedule::post;
+use crate::tickets::schedule::post;
 
 #[test]
 fn buyers_are_told_of_a_move_and_a_cancelled_session_stays_owed_until_the_provider_has_paid() {
@@ -78,7 +78,7 @@ fn a_failed_refund_is_told_to_the_buyer_and_its_alarm_ends_when_a_till_has_paid(
         let admin = Visitor::admin_of(&online.chain, &online.store).await;
         online.on_sale(RED, 120).await;
         let purchase = buy(&online, 1).await;
-        let sale = crate::billing::arrived(&online, purchase.receipt).await;
+        let sale = crate::tickets::billing::arrived(&online, purchase.receipt).await;
         online.stripe.set_refunds(RefundMode::Refuse);
         post(&admin, "/tickets/calendar", "do=cancel&sessions=1").await.unwrap();
         assert!(online.mailbox.wait(BUYER, 3).await.iter().any(|mail| mail.text.contains("could not pay your refund")));

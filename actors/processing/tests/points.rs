@@ -3,9 +3,6 @@
 //! are there.
 
 mod chain;
-#[path = "../journal/store.rs"]
-#[allow(dead_code)]
-mod journal_store;
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -15,7 +12,7 @@ use std::time::Instant;
 use domain::money::Money;
 use messages::v1::accounts::{Authorisation, DeclineCode, Declined, Identification, IdentifyCustomer};
 
-use crate::chain::{Chain, Purchase, TIMEOUT};
+use crate::points::chain::{Chain, Purchase, TIMEOUT};
 
 /// A store whose line is cut stays so for this many purchases of the chain.
 const CUT_FOR: u64 = 60;

@@ -67,7 +67,7 @@ struct Up {
 fn start(folder: &Path) -> Up {
     let began = Instant::now();
     let mut child = Command::new(std::env::current_exe().expect("this program"))
-        .args(["--exact", "keeps_the_book", "--ignored", "--nocapture"])
+        .args(["--exact", "power::keeps_the_book", "--ignored", "--nocapture"])
         .env(FOLDER, folder)
         .stdout(Stdio::piped())
         .stderr(Stdio::null())

@@ -8,8 +8,5 @@ mod differential;
 mod forgetting;
 mod index;
 mod journal;
-#[path = "../journal/store.rs"]
-#[allow(dead_code)]
-mod journal_store;
 mod rounds;
 mod shop;

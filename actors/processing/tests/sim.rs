@@ -29,9 +29,6 @@ mod customers;
 mod desk;
 mod faults;
 mod ghost;
-#[path = "../journal/store.rs"]
-#[allow(dead_code)]
-mod journal_store;
 mod life;
 mod live;
 mod mutants;

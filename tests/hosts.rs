@@ -30,7 +30,7 @@ fn across_hosts_each_receipt_counts_once_after_every_failure() {
     }
     let folder = tempfile::tempdir().unwrap();
     let mut command = Command::new(host::NETWORK);
-    command.arg("enter").arg(std::env::current_exe().unwrap()).args(["--ignored", "--nocapture"]);
+    command.arg("enter").arg(std::env::current_exe().unwrap()).args(["across_hosts_", "--ignored", "--nocapture"]);
     let status = command.env(FOLDER, folder.path()).status().unwrap();
     assert!(status.success(), "the logs of all hosts are in {}", folder.keep().display());
 }

@@ -1,0 +1,16 @@
+//! Each driver against its emulator, and both against the programs and documents of others.
+
+mod checkbox;
+mod display;
+mod emulators;
+mod fiscal;
+mod independent;
+mod label_printer;
+mod label_scales;
+mod permits;
+mod printer;
+mod replug;
+mod scale;
+mod shtrih_bytes;
+mod terminal;
+mod web_terminals;

@@ -1,0 +1,32 @@
+//! The tests of each feature that runs within whole nodes. They lie in their features' folders, and are one program so
+//! that the product is linked once.
+
+#[path = "../actors/access/tests/access/main.rs"]
+mod access;
+#[path = "../actors/backups/tests/backups/main.rs"]
+mod backups;
+#[path = "../actors/business/tests/business/main.rs"]
+mod business;
+#[path = "../actors/dispatch/tests/dispatch/main.rs"]
+mod dispatch;
+#[path = "../actors/fleet/tests/fleet/main.rs"]
+mod fleet;
+#[path = "../hq-node/tests/hq/main.rs"]
+mod hq;
+#[path = "../actors/promotions/tests/promotions/main.rs"]
+mod promotions;
+#[path = "../actors/receipts/tests/receipts/main.rs"]
+mod receipts;
+#[path = "../actors/restaurant/tests/restaurant/main.rs"]
+mod restaurant;
+#[path = "../actors/rollout/tests/rollout/main.rs"]
+mod rollout;
+#[path = "../actors/scales/tests/scales/main.rs"]
+mod scales;
+#[path = "../actors/stock/tests/stock/main.rs"]
+mod stock;
+#[path = "../actors/tickets/tests/tickets/main.rs"]
+mod tickets;
+
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
