@@ -1,4 +1,4 @@
-//! Journeys across features and nodes, and the house rules.
+//! Journeys across features and nodes.
 
 mod bad_input;
 mod countries;
@@ -27,7 +27,6 @@ mod set_retail;
 mod store_pages;
 mod supervision;
 mod taxes;
-mod tidy;
 mod time_zones;
 mod touch;
 mod trade_days;

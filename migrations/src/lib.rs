@@ -26,12 +26,15 @@ pub mod restaurant;
 pub mod rollout;
 pub mod scales;
 pub mod shared;
+mod step;
 pub mod stock;
 pub mod tickets;
 pub mod till;
 pub mod trade;
 
 use sea_orm_migration::prelude::*;
+
+use crate::step::SchemaStep;
 
 /// The tables of a till: its journal and its outbox.
 #[derive(Debug)]
@@ -40,11 +43,11 @@ pub struct TillMigrator;
 impl MigratorTrait for TillMigrator {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
         vec![
-            Box::new(link::m20261125_link::Migration),
-            Box::new(till::m20261125_till::Migration),
-            Box::new(till::m20261126_till::Migration),
-            Box::new(link::m20261128_recovery::Migration),
-            Box::new(till::m20261227_compact_till::Migration),
+            link::m20261125_link::Migration::boxed(),
+            till::m20261125_till::Migration::boxed(),
+            till::m20261126_till::Migration::boxed(),
+            link::m20261128_recovery::Migration::boxed(),
+            till::m20261227_compact_till::Migration::boxed(),
         ]
     }
 }
@@ -56,12 +59,12 @@ pub struct CatalogueMigrator;
 impl MigratorTrait for CatalogueMigrator {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
         vec![
-            Box::new(till::m20261125_catalogue::Migration),
-            Box::new(till::m20261126_catalogue::Migration),
-            Box::new(till::m20261128_datasets::Migration),
-            Box::new(till::m20261226_offers::Migration),
-            Box::new(till::m20261227_business::Migration),
-            Box::new(till::m20261231_pictures::Migration),
+            till::m20261125_catalogue::Migration::boxed(),
+            till::m20261126_catalogue::Migration::boxed(),
+            till::m20261128_datasets::Migration::boxed(),
+            till::m20261226_offers::Migration::boxed(),
+            till::m20261227_business::Migration::boxed(),
+            till::m20261231_pictures::Migration::boxed(),
         ]
     }
 }
@@ -73,58 +76,58 @@ pub struct ServerMigrator;
 impl MigratorTrait for ServerMigrator {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
         vec![
-            Box::new(link::m20261125_link::Migration),
-            Box::new(trade::m20261125_backoffice::Migration),
-            Box::new(access::m20261125_people::Migration),
-            Box::new(trade::m20261126_trade::Migration),
-            Box::new(trade::m20261126_customers::Migration),
-            Box::new(trade::m20261128_days::Migration),
-            Box::new(link::m20261128_recovery::Migration),
-            Box::new(link::m20261128_identity::Migration),
-            Box::new(trade::m20261129_months::Migration),
-            Box::new(trade::m20261220_due::Migration),
-            Box::new(dataserver::m20261225_imports::Migration),
-            Box::new(access::m20261225_user_stores::Migration),
-            Box::new(trade::m20261225_voids::Migration),
-            Box::new(exchange::m20261225_exchange::Migration),
-            Box::new(licence::m20261225_licence::Migration),
-            Box::new(promotions::m20261226_promotions::Migration),
-            Box::new(stock::m20261226_stock::Migration),
-            Box::new(trade::m20261226_receipt_days::Migration),
-            Box::new(fleet::m20261226_fleet::Migration),
-            Box::new(access::m20261226_access::Migration),
-            Box::new(dispatch::m20261226_dispatch::Migration),
-            Box::new(trade::m20261226_sales_days::Migration),
-            Box::new(link::m20261227_revocations::Migration),
-            Box::new(access::m20261227_office_users::Migration),
-            Box::new(trade::m20261227_taxes::Migration),
-            Box::new(backups::m20261227_trail::Migration),
-            Box::new(shared::m20261227_guards::Migration),
-            Box::new(trade::m20261227_compact_server::Migration),
-            Box::new(exchange::m20261230_exchange_numbers::Migration),
-            Box::new(imports::m20261230_import_runs::Migration),
-            Box::new(stock::m20261230_buying_units::Migration),
-            Box::new(stock::m20261230_stock_origins::Migration),
-            Box::new(shared::m20261231_change_packs::Migration),
-            Box::new(stock::m20261231_supplier_debts::Migration),
-            Box::new(stock::m20261231_stock_at_stores::Migration),
-            Box::new(orders::m20261231_customer_orders::Migration),
-            Box::new(trade::m20261231_serial_numbers::Migration),
-            Box::new(restaurant::m20261231_chain_entries::Migration),
-            Box::new(restaurant::m20261231_online_orders::Migration),
-            Box::new(tickets::m20270101_chain_tickets::Migration),
-            Box::new(tickets::m20270101_ticket_shop::Migration),
-            Box::new(tickets::m20270101_ticket_channels::Migration),
-            Box::new(access::m20270101_single_sign_on::Migration),
-            Box::new(dispatch::m20270101_webhook_packs::Migration),
-            Box::new(exchange::m20270101_exchange_orders::Migration),
-            Box::new(rollout::m20270101_rollouts::Migration),
-            Box::new(receipt_index::m20270101_receipt_index::Migration),
-            Box::new(stock::m20270101_stock_partitions::Migration),
-            Box::new(stock::m20270102_stock_sales_days::Migration),
-            Box::new(dispatch::m20270102_plain_packs::Migration),
-            Box::new(receipt_index::m20270102_packed_postings::Migration),
-            Box::new(stock::m20270102_stock_sales_packs::Migration),
+            link::m20261125_link::Migration::boxed(),
+            trade::m20261125_backoffice::Migration::boxed(),
+            access::m20261125_people::Migration::boxed(),
+            trade::m20261126_trade::Migration::boxed(),
+            trade::m20261126_customers::Migration::boxed(),
+            trade::m20261128_days::Migration::boxed(),
+            link::m20261128_recovery::Migration::boxed(),
+            link::m20261128_identity::Migration::boxed(),
+            trade::m20261129_months::Migration::boxed(),
+            trade::m20261220_due::Migration::boxed(),
+            dataserver::m20261225_imports::Migration::boxed(),
+            access::m20261225_user_stores::Migration::boxed(),
+            trade::m20261225_voids::Migration::boxed(),
+            exchange::m20261225_exchange::Migration::boxed(),
+            licence::m20261225_licence::Migration::boxed(),
+            promotions::m20261226_promotions::Migration::boxed(),
+            stock::m20261226_stock::Migration::boxed(),
+            trade::m20261226_receipt_days::Migration::boxed(),
+            fleet::m20261226_fleet::Migration::boxed(),
+            access::m20261226_access::Migration::boxed(),
+            dispatch::m20261226_dispatch::Migration::boxed(),
+            trade::m20261226_sales_days::Migration::boxed(),
+            link::m20261227_revocations::Migration::boxed(),
+            access::m20261227_office_users::Migration::boxed(),
+            trade::m20261227_taxes::Migration::boxed(),
+            backups::m20261227_trail::Migration::boxed(),
+            shared::m20261227_guards::Migration::boxed(),
+            trade::m20261227_compact_server::Migration::boxed(),
+            exchange::m20261230_exchange_numbers::Migration::boxed(),
+            imports::m20261230_import_runs::Migration::boxed(),
+            stock::m20261230_buying_units::Migration::boxed(),
+            stock::m20261230_stock_origins::Migration::boxed(),
+            shared::m20261231_change_packs::Migration::boxed(),
+            stock::m20261231_supplier_debts::Migration::boxed(),
+            stock::m20261231_stock_at_stores::Migration::boxed(),
+            orders::m20261231_customer_orders::Migration::boxed(),
+            trade::m20261231_serial_numbers::Migration::boxed(),
+            restaurant::m20261231_chain_entries::Migration::boxed(),
+            restaurant::m20261231_online_orders::Migration::boxed(),
+            tickets::m20270101_chain_tickets::Migration::boxed(),
+            tickets::m20270101_ticket_shop::Migration::boxed(),
+            tickets::m20270101_ticket_channels::Migration::boxed(),
+            access::m20270101_single_sign_on::Migration::boxed(),
+            dispatch::m20270101_webhook_packs::Migration::boxed(),
+            exchange::m20270101_exchange_orders::Migration::boxed(),
+            rollout::m20270101_rollouts::Migration::boxed(),
+            receipt_index::m20270101_receipt_index::Migration::boxed(),
+            stock::m20270101_stock_partitions::Migration::boxed(),
+            stock::m20270102_stock_sales_days::Migration::boxed(),
+            dispatch::m20270102_plain_packs::Migration::boxed(),
+            receipt_index::m20270102_packed_postings::Migration::boxed(),
+            stock::m20270102_stock_sales_packs::Migration::boxed(),
         ]
     }
 }
@@ -136,8 +139,8 @@ pub struct AccountsMigrator;
 impl MigratorTrait for AccountsMigrator {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
         vec![
-            Box::new(processing::m20261126_accounts::Migration),
-            Box::new(processing::m20261225_account_terms::Migration),
+            processing::m20261126_accounts::Migration::boxed(),
+            processing::m20261225_account_terms::Migration::boxed(),
         ]
     }
 }
@@ -148,7 +151,7 @@ pub struct ScalesMigrator;
 
 impl MigratorTrait for ScalesMigrator {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
-        vec![Box::new(scales::m20261127_scales::Migration)]
+        vec![scales::m20261127_scales::Migration::boxed()]
     }
 }
 
@@ -159,9 +162,9 @@ pub struct RestaurantMigrator;
 impl MigratorTrait for RestaurantMigrator {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
         vec![
-            Box::new(restaurant::m20261225_restaurant::Migration),
-            Box::new(restaurant::m20261231_restaurant_entries::Migration),
-            Box::new(restaurant::m20261231_ended_orders::Migration),
+            restaurant::m20261225_restaurant::Migration::boxed(),
+            restaurant::m20261231_restaurant_entries::Migration::boxed(),
+            restaurant::m20261231_ended_orders::Migration::boxed(),
         ]
     }
 }
@@ -173,9 +176,9 @@ pub struct TicketsMigrator;
 impl MigratorTrait for TicketsMigrator {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
         vec![
-            Box::new(tickets::m20261226_tickets::Migration),
-            Box::new(tickets::m20270101_ticket_entries::Migration),
-            Box::new(tickets::m20270101_ticket_channels::Migration),
+            tickets::m20261226_tickets::Migration::boxed(),
+            tickets::m20270101_ticket_entries::Migration::boxed(),
+            tickets::m20270101_ticket_channels::Migration::boxed(),
         ]
     }
 }
@@ -186,6 +189,6 @@ pub struct PrintMigrator;
 
 impl MigratorTrait for PrintMigrator {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
-        vec![Box::new(print::m20261225_print::Migration)]
+        vec![print::m20261225_print::Migration::boxed()]
     }
 }

@@ -3,7 +3,7 @@
 use domain::ids::TillId;
 use sandbox::in_system;
 use sandbox::process_shop::ProcessShop;
-use sandbox::program::{use_earlier, uses_earlier};
+use sandbox::program::{use_earlier, uses_format_before};
 use sandbox::terminal::{CASH, ESC};
 use serde_json::json;
 
@@ -31,18 +31,18 @@ fn a_till_sells_a_new_unit_and_a_tax_class_rightly_or_refuses_them() {
         for code in [ROPE, HAMMER] {
             till.key_in("2*").await;
             till.scan(code).await;
-            if uses_earlier() {
+            if uses_format_before(3) {
                 till.shows("UPDATE THIS TILL").await;
                 till.press(ESC).await;
                 till.hides("UPDATE THIS TILL").await;
             }
         }
-        till.shows(if uses_earlier() { "1 line" } else { "3 lines" }).await;
+        till.shows(if uses_format_before(3) { "1 line" } else { "3 lines" }).await;
         till.pay(CASH).await;
         till.closed(1).await;
         shop.hq_has(1).await;
 
-        let sold = if uses_earlier() { "89.90,0.00,89.90,8.17" } else { "1389.90,0.00,1389.90,235.44" };
+        let sold = if uses_format_before(3) { "89.90,0.00,89.90,8.17" } else { "1389.90,0.00,1389.90,235.44" };
         use_earlier(false);
         assert_eq!(shop.report(), format!("till,receipts,sales,returns,net,vat\nS1/1,1,{sold}\n"));
     });

@@ -1,6 +1,6 @@
 //! Reads from the sources the link requests that the crates declare.
 
-use crate::tidy::source::{Line, sources};
+use tidy::source::{Line, sources};
 
 pub(super) struct DeclaredRequest {
     pub(super) number: u32,

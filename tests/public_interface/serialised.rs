@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::tidy::source::{Line, sources};
+use tidy::source::{Line, sources};
 
 const DERIVES: [&str; 4] = ["Serialize", "Deserialize", "EnumString", "IntoStaticStr"];
 /// The values of these attributes name Rust types.

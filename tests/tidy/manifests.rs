@@ -35,6 +35,7 @@ const FRAME: &[&str] = &[
     "tests",
     "harness",
     "sandbox",
+    "tidy",
 ];
 /// Stands for every feature in the lists below.
 const FEATURE: &str = "features";

@@ -4,27 +4,27 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
-pub(crate) struct Source {
+pub struct Source {
     /// Relative to the top of the repository, with forward slashes.
-    pub(crate) path: String,
-    pub(crate) text: String,
-    pub(crate) lines: Vec<Line>,
+    pub path: String,
+    pub text: String,
+    pub lines: Vec<Line>,
 }
 
-pub(crate) struct Line {
-    pub(crate) text: String,
+pub struct Line {
+    pub text: String,
     /// Without comments, and with strings emptied.
-    pub(crate) code: String,
-    pub(crate) comment: String,
-    pub(crate) is_test: bool,
+    pub code: String,
+    pub comment: String,
+    pub is_test: bool,
 }
 
-pub(crate) fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("tests lie in the repository")
+pub fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2).expect("tests lie in the repository")
 }
 
 /// Every Rust file, read once.
-pub(crate) fn sources() -> &'static [Source] {
+pub fn sources() -> &'static [Source] {
     static SOURCES: OnceLock<Vec<Source>> = OnceLock::new();
     SOURCES.get_or_init(|| {
         let rust = files().iter().filter(|path| path.extension().is_some_and(|end| end == "rs"));
@@ -33,7 +33,7 @@ pub(crate) fn sources() -> &'static [Source] {
 }
 
 /// Every file that belongs to the project, sorted.
-pub(crate) fn files() -> &'static [PathBuf] {
+pub fn files() -> &'static [PathBuf] {
     static FILES: OnceLock<Vec<PathBuf>> = OnceLock::new();
     FILES.get_or_init(|| {
         let mut found = Vec::new();
@@ -43,7 +43,7 @@ pub(crate) fn files() -> &'static [PathBuf] {
     })
 }
 
-pub(crate) fn relative(path: &Path) -> String {
+pub fn relative(path: &Path) -> String {
     path.strip_prefix(root()).unwrap_or(path).to_string_lossy().replace('\\', "/")
 }
 
@@ -63,7 +63,7 @@ fn walk(folder: &Path, found: &mut Vec<PathBuf>) {
 }
 
 impl Source {
-    pub(crate) fn new(path: String, text: String) -> Source {
+    pub fn new(path: String, text: String) -> Source {
         let (code, comment) = split(&text);
         let whole_file = path.starts_with("tests/")
             || path.contains("/tests/")
@@ -84,7 +84,7 @@ impl Source {
         Source { path, text, lines }
     }
 
-    pub(crate) fn is_test(&self) -> bool {
+    pub fn is_test(&self) -> bool {
         self.lines.iter().all(|line| line.is_test)
     }
 }

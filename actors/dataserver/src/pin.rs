@@ -29,7 +29,7 @@ pub struct NotHashed(String);
 
 /// An Argon2id PHC string. Hashing takes about 50 ms, so do not call this on an actor's thread.
 pub fn hash(pin: &str) -> Result<String, NotHashed> {
-    Argon2::default()
+    web::password::hasher()
         .hash_password(pin.as_bytes())
         .map(|hash| hash.to_string())
         .map_err(|error| NotHashed(error.to_string()))

@@ -3,13 +3,14 @@
 use sea_orm_migration::prelude::*;
 
 use crate::ddl::execute;
+use crate::step::SchemaStep;
 
-#[derive(Debug, DeriveMigrationName)]
 pub(crate) struct Migration;
 
-#[async_trait::async_trait]
-impl MigrationTrait for Migration {
-    async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
+impl SchemaStep for Migration {
+    const FILE: &str = file!();
+
+    async fn up(manager: &SchemaManager<'_>) -> Result<(), DbErr> {
         let tables = [
             "CREATE TABLE import_block (dataset TEXT NOT NULL, import_id TEXT NOT NULL, number BIGINT NOT NULL, \
              file TEXT NOT NULL, edits {BYTES} NOT NULL, PRIMARY KEY (dataset, import_id, number))",

@@ -3,13 +3,14 @@
 use sea_orm_migration::prelude::*;
 
 use crate::ddl::execute;
+use crate::step::SchemaStep;
 
-#[derive(Debug, DeriveMigrationName)]
 pub(crate) struct Migration;
 
-#[async_trait::async_trait]
-impl MigrationTrait for Migration {
-    async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
+impl SchemaStep for Migration {
+    const FILE: &str = file!();
+
+    async fn up(manager: &SchemaManager<'_>) -> Result<(), DbErr> {
         let tables = [
             "CREATE TABLE import_run (id TEXT NOT NULL PRIMARY KEY, subject TEXT NOT NULL, target TEXT NOT NULL, \
              who TEXT NOT NULL, name TEXT NOT NULL, state TEXT NOT NULL, at_ms BIGINT NOT NULL, \

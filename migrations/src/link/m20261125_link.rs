@@ -6,8 +6,8 @@ use sea_orm_migration::schema::{
 };
 
 use crate::ddl::{key, table};
+use crate::step::SchemaStep;
 
-#[derive(Debug, DeriveMigrationName)]
 pub(crate) struct Migration;
 
 fn node_identity() -> TableCreateStatement {
@@ -114,9 +114,10 @@ fn link_peer() -> TableCreateStatement {
         .to_owned()
 }
 
-#[async_trait::async_trait]
-impl MigrationTrait for Migration {
-    async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
+impl SchemaStep for Migration {
+    const FILE: &str = file!();
+
+    async fn up(manager: &SchemaManager<'_>) -> Result<(), DbErr> {
         for table in [
             node_identity(),
             out_head(),

@@ -6,13 +6,14 @@ use sea_orm_migration::prelude::*;
 use sea_orm_migration::schema::{big_integer, big_integer_null, binary, boolean, integer, string};
 
 use crate::ddl::{key, table};
+use crate::step::SchemaStep;
 
-#[derive(Debug, DeriveMigrationName)]
 pub(crate) struct Migration;
 
-#[async_trait::async_trait]
-impl MigrationTrait for Migration {
-    async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
+impl SchemaStep for Migration {
+    const FILE: &str = file!();
+
+    async fn up(manager: &SchemaManager<'_>) -> Result<(), DbErr> {
         // A database that exists already has sent and received: it counts as compared.
         let compared = ColumnDef::from(boolean("compared").default(true));
         let altered = Table::alter().table("node_identity").add_column(compared).to_owned();

@@ -3,8 +3,8 @@
 use sea_orm_migration::prelude::*;
 
 use crate::ddl::execute;
+use crate::step::SchemaStep;
 
-#[derive(Debug, DeriveMigrationName)]
 pub(crate) struct Migration;
 
 const STATEMENTS: [&str; 17] = [
@@ -34,9 +34,10 @@ const STATEMENTS: [&str; 17] = [
     "CREATE INDEX customer_invoice_store ON customer_invoice (store, number)",
 ];
 
-#[async_trait::async_trait]
-impl MigrationTrait for Migration {
-    async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
+impl SchemaStep for Migration {
+    const FILE: &str = file!();
+
+    async fn up(manager: &SchemaManager<'_>) -> Result<(), DbErr> {
         execute(manager, &STATEMENTS).await
     }
 }

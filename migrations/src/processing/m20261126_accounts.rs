@@ -4,7 +4,8 @@
 
 use sea_orm_migration::prelude::*;
 
-#[derive(Debug, DeriveMigrationName)]
+use crate::step::SchemaStep;
+
 pub(crate) struct Migration;
 
 /// Numeric columns come before blobs, so that SQLite can read them without loading a block.
@@ -30,9 +31,10 @@ const POSTGRES_UNCOMPRESSED: [&str; 4] = [
     "ALTER TABLE account_run_page ALTER COLUMN bytes SET STORAGE EXTERNAL",
 ];
 
-#[async_trait::async_trait]
-impl MigrationTrait for Migration {
-    async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
+impl SchemaStep for Migration {
+    const FILE: &str = file!();
+
+    async fn up(manager: &SchemaManager<'_>) -> Result<(), DbErr> {
         let is_sqlite = manager.get_database_backend() == sea_orm::DbBackend::Sqlite;
         let words = if is_sqlite { ["INTEGER", "BLOB", "WITHOUT ROWID"] } else { ["BIGINT", "BYTEA", ""] };
         for table in TABLES {

@@ -4,12 +4,14 @@
 
 use sea_orm_migration::prelude::*;
 
-#[derive(Debug, DeriveMigrationName)]
+use crate::step::SchemaStep;
+
 pub(crate) struct Migration;
 
-#[async_trait::async_trait]
-impl MigrationTrait for Migration {
-    async fn up(&self, _: &SchemaManager) -> Result<(), DbErr> {
+impl SchemaStep for Migration {
+    const FILE: &str = file!();
+
+    async fn up(_: &SchemaManager<'_>) -> Result<(), DbErr> {
         Ok(())
     }
 }

@@ -2,14 +2,16 @@
 
 use sea_orm_migration::prelude::*;
 
-#[derive(Debug, DeriveMigrationName)]
+use crate::step::SchemaStep;
+
 pub(crate) struct Migration;
 
 const START_OVER: &str = "UPDATE receipt_index_day SET version = version + 1, unread_before_ms = 9223372036854775807";
 
-#[async_trait::async_trait]
-impl MigrationTrait for Migration {
-    async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
+impl SchemaStep for Migration {
+    const FILE: &str = file!();
+
+    async fn up(manager: &SchemaManager<'_>) -> Result<(), DbErr> {
         crate::ddl::execute(manager, &[START_OVER]).await
     }
 }

@@ -2,12 +2,14 @@
 
 use sea_orm_migration::prelude::*;
 
-#[derive(Debug, DeriveMigrationName)]
+use crate::step::SchemaStep;
+
 pub(crate) struct Migration;
 
-#[async_trait::async_trait]
-impl MigrationTrait for Migration {
-    async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
+impl SchemaStep for Migration {
+    const FILE: &str = file!();
+
+    async fn up(manager: &SchemaManager<'_>) -> Result<(), DbErr> {
         let copy = format!("INSERT INTO restaurant_entry SELECT NULL, random(), * FROM ({EARLIER_ENTRIES})");
         let index = "CREATE INDEX restaurant_entry_day ON restaurant_entry (business_day)";
         crate::ddl::execute(manager, &[TABLE, &copy, index, "DROP TABLE sale", "DROP TABLE incident"]).await

@@ -3,8 +3,8 @@
 use sea_orm_migration::prelude::*;
 
 use crate::ddl::execute;
+use crate::step::SchemaStep;
 
-#[derive(Debug, DeriveMigrationName)]
 pub(crate) struct Migration;
 
 const STATEMENTS: [&str; 6] = [
@@ -19,9 +19,10 @@ const STATEMENTS: [&str; 6] = [
      is_sent BOOLEAN NOT NULL, last_restore TEXT NOT NULL, body TEXT NOT NULL)",
 ];
 
-#[async_trait::async_trait]
-impl MigrationTrait for Migration {
-    async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
+impl SchemaStep for Migration {
+    const FILE: &str = file!();
+
+    async fn up(manager: &SchemaManager<'_>) -> Result<(), DbErr> {
         execute(manager, &STATEMENTS).await
     }
 }

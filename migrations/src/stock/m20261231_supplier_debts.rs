@@ -5,8 +5,8 @@
 use sea_orm_migration::prelude::*;
 
 use crate::ddl::execute;
+use crate::step::SchemaStep;
 
-#[derive(Debug, DeriveMigrationName)]
 pub(crate) struct Migration;
 
 const STATEMENTS: [&str; 16] = [
@@ -32,9 +32,10 @@ const STATEMENTS: [&str; 16] = [
     "CREATE INDEX stock_item_product ON stock_item (product) WHERE product IS NOT NULL",
 ];
 
-#[async_trait::async_trait]
-impl MigrationTrait for Migration {
-    async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
+impl SchemaStep for Migration {
+    const FILE: &str = file!();
+
+    async fn up(manager: &SchemaManager<'_>) -> Result<(), DbErr> {
         execute(manager, &STATEMENTS).await
     }
 }

@@ -4,8 +4,8 @@ use sea_orm_migration::prelude::*;
 use sea_orm_migration::sea_orm::DbBackend;
 
 use crate::ddl::execute;
+use crate::step::SchemaStep;
 
-#[derive(Debug, DeriveMigrationName)]
 pub(crate) struct Migration;
 
 const STATEMENTS: [&str; 6] = [
@@ -30,9 +30,10 @@ const ROOM_FOR_UPDATES: [&str; 5] = [
     "ALTER TABLE stock_store SET (fillfactor = 45)",
 ];
 
-#[async_trait::async_trait]
-impl MigrationTrait for Migration {
-    async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
+impl SchemaStep for Migration {
+    const FILE: &str = file!();
+
+    async fn up(manager: &SchemaManager<'_>) -> Result<(), DbErr> {
         execute(manager, &STATEMENTS).await?;
         if manager.get_database_backend() == DbBackend::Postgres {
             execute(manager, &ROOM_FOR_UPDATES).await?;

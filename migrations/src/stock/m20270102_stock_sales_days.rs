@@ -2,7 +2,8 @@
 
 use sea_orm_migration::prelude::*;
 
-#[derive(Debug, DeriveMigrationName)]
+use crate::step::SchemaStep;
+
 pub(crate) struct Migration;
 
 const STATEMENTS: [&str; 8] = [
@@ -16,9 +17,10 @@ const STATEMENTS: [&str; 8] = [
     "ALTER TABLE stock_store ADD COLUMN change_id BIGINT NOT NULL DEFAULT 0",
 ];
 
-#[async_trait::async_trait]
-impl MigrationTrait for Migration {
-    async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
+impl SchemaStep for Migration {
+    const FILE: &str = file!();
+
+    async fn up(manager: &SchemaManager<'_>) -> Result<(), DbErr> {
         crate::ddl::execute(manager, &STATEMENTS).await
     }
 }

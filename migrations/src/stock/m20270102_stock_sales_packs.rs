@@ -3,7 +3,8 @@
 
 use sea_orm_migration::prelude::*;
 
-#[derive(Debug, DeriveMigrationName)]
+use crate::step::SchemaStep;
+
 pub(crate) struct Migration;
 
 const STATEMENTS: [&str; 2] = [
@@ -11,9 +12,10 @@ const STATEMENTS: [&str; 2] = [
     "ALTER TABLE stock_balance ADD COLUMN recent_sales {BYTES}",
 ];
 
-#[async_trait::async_trait]
-impl MigrationTrait for Migration {
-    async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
+impl SchemaStep for Migration {
+    const FILE: &str = file!();
+
+    async fn up(manager: &SchemaManager<'_>) -> Result<(), DbErr> {
         crate::ddl::execute(manager, &STATEMENTS).await
     }
 }

@@ -2,12 +2,14 @@
 
 use sea_orm_migration::prelude::*;
 
-#[derive(Debug, DeriveMigrationName)]
+use crate::step::SchemaStep;
+
 pub(crate) struct Migration;
 
-#[async_trait::async_trait]
-impl MigrationTrait for Migration {
-    async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
+impl SchemaStep for Migration {
+    const FILE: &str = file!();
+
+    async fn up(manager: &SchemaManager<'_>) -> Result<(), DbErr> {
         let entries = format!("INSERT INTO ticket_entry {EARLIER_ENTRIES} ORDER BY position");
         let sessions = format!("INSERT INTO ticket_session {EARLIER_SESSIONS}");
         crate::ddl::execute(manager, &TABLES).await?;

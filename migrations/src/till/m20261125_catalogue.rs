@@ -4,8 +4,8 @@
 use sea_orm_migration::prelude::*;
 
 use crate::ddl::execute;
+use crate::step::SchemaStep;
 
-#[derive(Debug, DeriveMigrationName)]
 pub(crate) struct Migration;
 
 const TABLES: [&str; 7] = [
@@ -24,9 +24,10 @@ const TABLES: [&str; 7] = [
     "CREATE TABLE dataset_cursor (dataset TEXT PRIMARY KEY, version INTEGER NOT NULL) WITHOUT ROWID",
 ];
 
-#[async_trait::async_trait]
-impl MigrationTrait for Migration {
-    async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
+impl SchemaStep for Migration {
+    const FILE: &str = file!();
+
+    async fn up(manager: &SchemaManager<'_>) -> Result<(), DbErr> {
         execute(manager, &TABLES).await
     }
 }

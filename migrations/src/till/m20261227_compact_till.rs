@@ -5,8 +5,8 @@
 use sea_orm_migration::prelude::*;
 
 use crate::ddl::recreate_if_empty;
+use crate::step::SchemaStep;
 
-#[derive(Debug, DeriveMigrationName)]
 pub(crate) struct Migration;
 
 const JOURNAL: &str = "CREATE TABLE journal (
@@ -31,9 +31,10 @@ const RECEIPT: &str = "CREATE TABLE receipt (
 )";
 const RECEIPT_FISCAL: &str = "CREATE INDEX receipt_fiscal ON receipt (fiscal_number, fiscal_device)";
 
-#[async_trait::async_trait]
-impl MigrationTrait for Migration {
-    async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
+impl SchemaStep for Migration {
+    const FILE: &str = file!();
+
+    async fn up(manager: &SchemaManager<'_>) -> Result<(), DbErr> {
         recreate_if_empty(manager, "journal", &[JOURNAL]).await?;
         recreate_if_empty(manager, "receipt", &[RECEIPT, RECEIPT_FISCAL]).await
     }

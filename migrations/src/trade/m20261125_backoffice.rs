@@ -8,16 +8,17 @@ use sea_orm_migration::schema::{
 };
 
 use crate::ddl::{key, table};
+use crate::step::SchemaStep;
 
 /// The columns that the tables of sales totals share.
 const SUMS: [&str; 3] = ["receipts", "sales", "returns"];
 
-#[derive(Debug, DeriveMigrationName)]
 pub(crate) struct Migration;
 
-#[async_trait::async_trait]
-impl MigrationTrait for Migration {
-    async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
+impl SchemaStep for Migration {
+    const FILE: &str = file!();
+
+    async fn up(manager: &SchemaManager<'_>) -> Result<(), DbErr> {
         for table in [
             receipt(),
             shift(),

@@ -4,13 +4,14 @@ use sea_orm_migration::prelude::*;
 use sea_orm_migration::schema::{big_integer, boolean, date, string};
 
 use crate::ddl::{key, table};
+use crate::step::SchemaStep;
 
-#[derive(Debug, DeriveMigrationName)]
 pub(crate) struct Migration;
 
-#[async_trait::async_trait]
-impl MigrationTrait for Migration {
-    async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
+impl SchemaStep for Migration {
+    const FILE: &str = file!();
+
+    async fn up(manager: &SchemaManager<'_>) -> Result<(), DbErr> {
         let mut made = table("sales_customer");
         made.col(string("number")).col(big_integer("asset")).col(date("business_day")).col(string("store"));
         made.col(big_integer("receipts")).col(big_integer("sales")).col(big_integer("returns")).col(boolean("is_due"));

@@ -7,13 +7,14 @@ use sea_orm_migration::schema::{
 };
 
 use crate::ddl::{key, table};
+use crate::step::SchemaStep;
 
-#[derive(Debug, DeriveMigrationName)]
 pub(crate) struct Migration;
 
-#[async_trait::async_trait]
-impl MigrationTrait for Migration {
-    async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
+impl SchemaStep for Migration {
+    const FILE: &str = file!();
+
+    async fn up(manager: &SchemaManager<'_>) -> Result<(), DbErr> {
         for (table, column) in columns() {
             // SQLite can add only one column per statement.
             manager.alter_table(Table::alter().table(table).add_column(column).to_owned()).await?;

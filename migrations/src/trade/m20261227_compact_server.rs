@@ -5,8 +5,8 @@
 use sea_orm_migration::prelude::*;
 
 use crate::ddl::recreate_if_empty;
+use crate::step::SchemaStep;
 
-#[derive(Debug, DeriveMigrationName)]
 pub(crate) struct Migration;
 
 const SALES_ITEM: &str = "CREATE TABLE sales_item (
@@ -22,9 +22,10 @@ const SALES_ITEM: &str = "CREATE TABLE sales_item (
     PRIMARY KEY (business_day, store, code)
 ) WITHOUT ROWID";
 
-#[async_trait::async_trait]
-impl MigrationTrait for Migration {
-    async fn up(&self, manager: &SchemaManager) -> Result<(), DbErr> {
+impl SchemaStep for Migration {
+    const FILE: &str = file!();
+
+    async fn up(manager: &SchemaManager<'_>) -> Result<(), DbErr> {
         recreate_if_empty(manager, "sales_item", &[SALES_ITEM]).await
     }
 }

@@ -70,9 +70,16 @@ pub const FIXTURE: &str = r#"
 {"do":"open_shift","operator":"1","pin":"1111","float":"5000.00"}
 "#;
 
-/// Run `work` on its own actix system.
+/// Runs `work` on its own actix system, with [cheap starts](use_cheap_starts). A bench must not use it.
 pub fn in_system<T>(work: impl Future<Output = T>) -> T {
+    use_cheap_starts();
     runtime::system::run(work)
+}
+
+/// Lets the nodes of this process start from prepared databases, and hash passwords cheaply.
+pub fn use_cheap_starts() {
+    scratch::use_prepared_files();
+    web::password::cheap::use_cheap_hashes();
 }
 
 pub fn parse(script: &str) -> Vec<ScriptOperation> {

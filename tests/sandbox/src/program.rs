@@ -15,6 +15,8 @@ const PORTS: std::ops::Range<u16> = 20_000..32_000;
 
 /// A folder with programs of an earlier version, from which a drill upgrades and to which it rolls back.
 pub const EARLIER: &str = "OPENSTORE_TEST_EARLIER";
+/// The number of the data format that those programs write.
+const EARLIER_FORMAT: &str = "OPENSTORE_TEST_EARLIER_FORMAT";
 
 thread_local! {
     static USES_EARLIER: Cell<bool> = const { Cell::new(false) };
@@ -25,14 +27,15 @@ pub fn use_earlier(earlier: bool) {
     USES_EARLIER.set(earlier && std::env::var_os(EARLIER).is_some());
 }
 
-/// Whether programs are started in their earlier version now.
-pub fn uses_earlier() -> bool {
-    USES_EARLIER.get()
+/// Whether programs are now started in a release whose data format is older than `format`.
+pub fn uses_format_before(format: u32) -> bool {
+    let earlier_format = || harness::effort::setting::<u32>(EARLIER_FORMAT).expect("the earlier format is named");
+    USES_EARLIER.get() && earlier_format() < format
 }
 
 /// The executable `name`, which must be built separately from the tests.
 pub fn binary(name: &str) -> PathBuf {
-    if let Some(folder) = std::env::var_os(EARLIER).filter(|_| uses_earlier()) {
+    if let Some(folder) = std::env::var_os(EARLIER).filter(|_| USES_EARLIER.get()) {
         return Path::new(&folder).join(name);
     }
     let test = std::env::current_exe().expect("a test knows its own file");

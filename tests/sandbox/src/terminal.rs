@@ -9,7 +9,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until, timeout};
 
 use crate::PATIENCE;
-use crate::program::{binary, uses_earlier};
+use crate::program::{binary, uses_format_before};
 
 /// The smallest screen that a till supports.
 const SIZE: PtySize = PtySize { rows: 24, cols: 80, pixel_width: 0, pixel_height: 0 };
@@ -86,7 +86,7 @@ impl Terminal {
     /// Run any command that opens a till.
     pub fn run(mut command: CommandBuilder) -> Terminal {
         // Tills of the first release need one more row.
-        let size = PtySize { rows: SIZE.rows + u16::from(uses_earlier()), ..SIZE };
+        let size = PtySize { rows: SIZE.rows + u16::from(uses_format_before(3)), ..SIZE };
         let pair = native_pty_system().openpty(size).expect("a terminal can be opened");
         command.env("TERM", "xterm-256color");
         let child = pair.slave.spawn_command(command).expect("the till starts");

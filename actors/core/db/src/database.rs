@@ -142,14 +142,21 @@ impl Database {
 
     /// Open, or make, the SQLite file and bring its schema up to date. A copy from before an upgrade stays beside it.
     pub async fn open_sqlite<M: NodeSchema>(file: &Path) -> Result<Database, DbErr> {
+        #[cfg(feature = "scratch")]
+        crate::scratch::prepared::copy_to::<M>(file);
         let writer = connect_file::<M>(file, WRITER).await?;
         // An upgrade takes the write lock. Commands that look into the file of a running node must not wait for it.
         let pending = pending_steps::<M>(&writer).await?;
         if pending > 0 {
-            if pending < M::migrations().len() {
+            let is_new = pending == M::migrations().len();
+            if !is_new {
                 back_up_before_upgrade(&writer, file).await;
             }
             upgrade::<M>(&writer, None).await?;
+            #[cfg(feature = "scratch")]
+            if is_new {
+                crate::scratch::prepared::remember::<M>(&writer, file).await?;
+            }
             // The cache now holds a page of every table, and most are not needed again.
             writer.execute_unprepared("PRAGMA shrink_memory").await?;
         }

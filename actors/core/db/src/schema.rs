@@ -16,19 +16,25 @@ pub trait NodeSchema: MigratorTrait {
     /// The page size of a new SQLite file, in bytes. A commit writes every page that it changes in full.
     const PAGE_BYTES: u32 = 4_096;
     const READERS: PoolSize = PoolSize { connections_max: 4, cache_kib: 8 * 1024 };
+    /// No step stores a random value, so tests may start several nodes from copies of one new file.
+    const STARTS_IDENTICAL: bool = false;
 }
 
 impl NodeSchema for TillMigrator {
     /// A till changes a few bytes in each of a dozen pages, often on flash memory that wears out.
     const PAGE_BYTES: u32 = 1_024;
     const READERS: PoolSize = TILL_READERS;
+    const STARTS_IDENTICAL: bool = true;
 }
 
 impl NodeSchema for CatalogueMigrator {
     const READERS: PoolSize = TILL_READERS;
+    const STARTS_IDENTICAL: bool = true;
 }
 
-impl NodeSchema for ServerMigrator {}
+impl NodeSchema for ServerMigrator {
+    const STARTS_IDENTICAL: bool = true;
+}
 
 impl NodeSchema for AccountsMigrator {
     /// A block can be a row of 1 MB.

@@ -1,6 +1,7 @@
 //! A database for one test: a file in its folder; or, with `OPENSTORE_TEST_POSTGRES` set to
 //! `postgres://user@host:port`, a database made on that server.
 
+pub(crate) mod prepared;
 mod server;
 
 use std::path::Path;
@@ -10,14 +11,16 @@ use sea_orm::{DbErr, QueryResult, TryGetableMany, Value};
 
 use crate::database::{Database, Location};
 use crate::{Executor, QueryExt};
+pub use prepared::use_prepared_files;
 use server::InitialTables;
 
 /// The server on which tests make their databases.
 pub const SERVER: &str = "OPENSTORE_TEST_POSTGRES";
 
 /// The database for `file` in a test's folder: always the same for the same file, so that a node can be restarted.
-/// On PostgreSQL it begins with the tables of a server, because copying them is much quicker than migrating.
+/// It begins with the tables of a server, because copying them is much quicker than migrating.
 pub async fn location(folder: &Path, file: &str) -> Location {
+    use_prepared_files();
     locate(folder, file, InitialTables::OfServer).await
 }
 

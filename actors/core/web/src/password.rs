@@ -1,5 +1,8 @@
 //! Passwords: Argon2id in PHC form. Slow on purpose, so it runs beside the server's threads, not on them.
 
+#[cfg(feature = "cheap-hashes")]
+pub mod cheap;
+
 use std::time::Duration;
 
 use argon2::Argon2;
@@ -51,11 +54,20 @@ impl HashingTurn {
     }
 }
 
+/// Makes the hashes of passwords and PINs. A hash states its own cost, so checking it needs no settings.
+pub fn hasher() -> Argon2<'static> {
+    #[cfg(feature = "cheap-hashes")]
+    if let Some(cheap) = cheap::hasher() {
+        return cheap;
+    }
+    Argon2::default()
+}
+
 pub fn hash(password: &str) -> Result<String, PasswordError> {
     if !(PASSWORD_CHARS_MIN..=PASSWORD_CHARS_MAX).contains(&password.chars().count()) {
         return Err(PasswordError::Length);
     }
-    let hash = Argon2::default().hash_password(password.as_bytes());
+    let hash = hasher().hash_password(password.as_bytes());
     hash.map(|hash| hash.to_string()).map_err(|error| PasswordError::Hash(error.to_string()))
 }
 
@@ -68,7 +80,7 @@ pub fn is_right(password: &str, stored: Option<&str>) -> bool {
         Some(Ok(stored)) => Argon2::default().verify_password(password.as_bytes(), &stored).is_ok(),
         _ => {
             // The same work as for a name that exists, so that the time reveals nothing.
-            Argon2::default().hash_password(password.as_bytes()).is_err()
+            hasher().hash_password(password.as_bytes()).is_err()
         }
     }
 }

@@ -247,7 +247,7 @@ impl TransferIndex {
 
     /// The run is written.
     pub fn sealed(&mut self, run: IndexRun) {
-        debug_assert_eq!(run.number as usize, self.runs.len(), "runs are written one at a time");
+        assert_eq!(run.number as usize, self.runs.len(), "runs are written one at a time");
         self.sealing = None;
         self.runs.push(run);
     }

@@ -10,7 +10,7 @@ use runtime::clock::Clock;
 use sandbox::cafe::*;
 use sandbox::in_system;
 use sandbox::paper::listed;
-use sandbox::program::{free_port, use_earlier, uses_earlier};
+use sandbox::program::{free_port, use_earlier, uses_format_before};
 use sandbox::terminal::{CASH, ESC, F2, F6, F7, F8, MILK, Terminal, UP};
 use serde_json::json;
 use web::ops::OpsToken;
@@ -208,8 +208,8 @@ fn newer_and_older_tills_serve_online_orders_and_never_charge_a_prepaid_one() {
         cafe.printed(3).await;
 
         till.back_to(" ORDERS ").await;
-        assert_eq!(till.has("Takeaway 13"), !uses_earlier());
-        if !uses_earlier() {
+        assert_eq!(till.has("Takeaway 13"), !uses_format_before(3));
+        if !uses_format_before(3) {
             enter(&mut till, "13", "● 1 Borscht").await;
             till.press("+").await;
             till.closed(2).await;

@@ -113,7 +113,7 @@ pub(super) async fn frame(_: UsherPage, Query(FrameQuery { side }): Query<FrameQ
 }
 
 fn find_qr_code(pixels: &[u8], side: usize) -> Option<String> {
-    let mut picture = rqrr::PreparedImage::prepare_from_greyscale(side, side, |x, y| pixels[y * side + x]);
-    let (_, text) = picture.detect_grids().iter().find_map(|grid| grid.decode().ok())?;
-    Some(text)
+    let side = u32::try_from(side).ok()?;
+    let found = rxing::helpers::detect_in_luma(pixels.to_vec(), side, side, Some(rxing::BarcodeFormat::QR_CODE));
+    found.ok().map(|found| found.getText().to_owned())
 }

@@ -89,7 +89,7 @@ impl Subordinate {
             if let Some(wallet) = right.underlying()
                 && amount > 0
             {
-                debug_assert!(expired.iter().all(|slice| slice.expires_on != NEVER));
+                assert!(expired.iter().all(|slice| slice.expires_on != NEVER));
                 self.give_back(right, wallet, amount, expired, now);
             }
         }

@@ -1,19 +1,19 @@
 //! The project's own rules, checked on the sources. A failure says where, which rule, and what to do about it.
 //!
-//! Only the standard library and `toml` are used here, so that the rules can be checked before anything else compiles.
+//! No crate of the product is used here, so that the rules can be checked before anything else compiles.
 
 mod devices;
 mod links;
 mod manifests;
 mod papers;
 mod readability;
-pub(crate) mod source;
+mod releases;
 mod sql;
 mod texts;
 
 use std::path::Path;
 
-use source::{Source, sources};
+use tidy::source::{self, Source, sources};
 
 /// Files that are longer than they should be, with their current number of lines. The list may only shrink.
 const LONG_FILES: &[(&str, usize)] = &[];
@@ -156,7 +156,7 @@ fn names_say_what_is_inside() {
 fn nothing_is_left_half_done() {
     const MARKS: &[&str] = &["TODO", "FIXME", "XXX", "HACK"];
     const MACROS: &[&str] = &["todo!", "unimplemented!", "dbg!"];
-    let here = |source: &Source| source.path != "tests/tidy.rs";
+    let here = |source: &Source| source.path != "tests/tidy/main.rs";
     none(
         lines(
             here,
