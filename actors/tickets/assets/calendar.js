@@ -51,8 +51,6 @@ calendar.addEventListener("drop", (event) => {
   if (!dragged || !from || !to || !form || from === to) return;
   event.preventDefault();
   const isCopy = event.ctrlKey || event.altKey;
-  if (!isCopy && dragged.dataset.sold !== "0" && !confirm(calendar.dataset.sure)) return;
-
   const days = Number(to.dataset.day) - Number(from.dataset.day);
   const values = { sessions: dragged.querySelector("input")?.value, hall: to.dataset.hall, days, minutes: "", show: "", scale: "" };
   for (const [name, value] of Object.entries(values)) form[name].value = value;

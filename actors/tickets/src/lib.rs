@@ -16,7 +16,8 @@
 //! - I-T9 While the doors are open, a refund is paid only after the ticket's home gate has given it up.
 //! - I-T10 A new plan never drops a seat that is sold, held, reserved or allotted.
 //! - I-T11 A pass is used at most as often as it has visits, and a visit to a session takes a seat.
-//! - I-T12 An edit of the schedule reaches every ticket and reservation of its sessions, or changes nothing.
+//! - I-T12 An edit of the schedule reaches every ticket and reservation of its sessions, or changes nothing. It keeps
+//!   every admission.
 //!
 //! Must never: make a receipt, or talk to a till's devices.
 
@@ -36,6 +37,7 @@ pub mod rights;
 mod schedule;
 pub mod seats;
 mod server_sync;
+mod session_move;
 pub mod setup;
 pub mod shop;
 mod tables;

@@ -8,6 +8,7 @@ mod desk;
 mod details;
 mod grid;
 mod halls;
+mod move_question;
 mod office_rows;
 mod picture;
 mod public;

@@ -14,6 +14,7 @@ mod online;
 mod orders;
 mod passes;
 pub mod planning;
+mod readmission;
 pub mod receipts;
 pub(crate) mod recovery;
 mod refunds;

@@ -20,7 +20,23 @@ calendar-withdraw = Take off sale
 calendar-cancel = Cancel the sessions
 calendar-remove = Delete
 calendar-remove-sure = The ticked sessions will be gone for good.
-calendar-move-sure = This session has guests, and their tickets will move with it. Move it?
+
+## Moving sessions
+move-title = Change these sessions?
+move-summary = Sessions to change: { $count }. Seats sold or reserved: { $guests }.
+move-counts-lag = The venue may have sold more since its last report.
+move-mails = Online buyers get a mail at once. Other guests are not told.
+move-admissions = Used tickets stay used. If guests were sent home, press "Admit them again" on the session's page at the venue afterwards.
+move-agree = Change the sessions
+move-decline = Leave them as they are
+move-sessions = What will change
+move-before = Now
+move-after = After the change
+move-guests = Sold or reserved
+session-readmit-title = Guests who have already come in
+session-readmit-help = Guests who came in before the session was put off: { $count }. Their tickets count as used.
+session-readmit = Admit them again
+session-readmit-sure = Their tickets will admit once more, and can be refunded like unused ones. Moving the session back does not undo this.
 
 ## One session
 session-sales-from = Sales open, if not at once
@@ -62,3 +78,4 @@ bad-session-sold = The session of { $name } has had tickets or has reservations.
 bad-session-held = A till holds seats for { $name }, or the online shop does. Take the session off sale, and try again when they are given back.
 bad-hall-lacks = The other hall lacks seats that guests have for { $name } ({ $count }): { $given }. Exchange those tickets first.
 bad-sales-late = Sales would open only after the session of { $name }.
+bad-nobody-to-readmit = Nobody came in for an earlier time of this session, or it is over.

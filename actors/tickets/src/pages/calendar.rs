@@ -14,12 +14,14 @@ use web::page_layout::{Flash, Section};
 use web::texts::Localizer;
 
 use super::desk::ScheduleDesk;
+use super::move_question::{self, ASK_FIRST, MoveRequest};
 use super::session_edit::{hall_choices, scale_choices, show_choices};
 use super::{asset, schedule};
 use crate::VenueTime;
 use crate::ids::SessionId;
 use crate::plan::HallId;
 use crate::schedule::{ScheduleAction, ScheduleChange, SessionCard, SessionOrigin, VenueSchedule};
+use crate::venue::planning::SessionEdit;
 use crate::wording::{day_with_weekday, read_numbers};
 
 pub(super) const PATH: &str = "/tickets/calendar";
@@ -114,7 +116,8 @@ impl WeekCalendar {
             let all = [choice("", l10n.tr("calendar-same"))].into_iter().chain(others).collect();
             Field::new(name, l10n.tr(&format!("column-{name}")), FieldKind::Choice(all))
         };
-        section.forms.push(form(vec![action("change"), action("copy")]).fields(vec![
+        // Enter presses the first button. Copies are drafts, so no guest notices one that is made by mistake.
+        section.forms.push(form(vec![action("copy"), action("change")]).hidden(ASK_FIRST, "true").fields(vec![
             Field::new("days", l10n.tr("calendar-days"), FieldKind::Text).optional(),
             Field::new("minutes", l10n.tr("calendar-minutes"), FieldKind::Text).optional(),
             or_same("hall", hall_choices(&self.schedule.programme)),
@@ -176,8 +179,25 @@ impl CalendarForm {
 pub(super) async fn act<D: ScheduleDesk>(page: D, FormBody(form): FormBody<Lenient<CalendarForm>>) -> HttpResult {
     let done = async {
         let shift = form.shift(page.l10n())?;
+        let change = form.change(shift);
+        if change.action == ScheduleAction::Change {
+            let shown_week = form.week.unwrap_or_else(|| page.now().date_naive());
+            let back = format!("{}?from={shown_week}", page.week_path());
+            let action = page.calendar_path();
+            let edit = SessionEdit::from(&change);
+            let request = MoveRequest {
+                sessions: &change.sessions,
+                edit: &edit,
+                sent: &form.pairs,
+                action: &action,
+                back: &back,
+            };
+            if let Some(question) = move_question::ask(&page, request).await? {
+                return Ok(question);
+            }
+        }
         let week = form.week.and_then(|week| week.checked_add_signed(TimeDelta::weeks(shift.num_weeks())));
-        schedule::submit(&page, form.change(shift), &form.pairs, week.unwrap_or_else(|| page.now().date_naive())).await
+        schedule::submit(&page, change, &form.pairs, week.unwrap_or_else(|| page.now().date_naive())).await
     };
     match done.await {
         Ok(response) => Ok(response),

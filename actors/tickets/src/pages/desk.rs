@@ -41,6 +41,8 @@ pub(super) trait ScheduleDesk: FromRequest {
     /// The calendar's style sheet and script have this address, with their endings.
     const ASSETS: &str;
     const HAS_SESSION_PAGES: bool;
+    /// The head office knows only the sold seats that the venue last reported.
+    const HAS_LIVE_COUNTS: bool;
 
     fn l10n(&self) -> &Localizer;
     fn now(&self) -> VenueTime;
@@ -102,6 +104,7 @@ impl SetupDesk for ManagerPage {
 impl ScheduleDesk for ManagerPage {
     const ASSETS: &str = calendar::PATH;
     const HAS_SESSION_PAGES: bool = true;
+    const HAS_LIVE_COUNTS: bool = true;
 
     fn l10n(&self) -> &Localizer {
         &self.l10n

@@ -16,6 +16,7 @@ use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::ReportBuilder;
 use web::texts::Localizer;
 
+use super::move_question::{self, MoveRequest};
 use super::picture::{PlanTemplate, SEATS};
 use super::{ManagerPage, agents, change_venue, schedule, session_edit};
 use crate::VenueTime;
@@ -99,6 +100,14 @@ fn changes_section(l10n: &Localizer, here: &str, session: &Session, programme: &
     changes
 }
 
+fn readmission_section(l10n: &Localizer, here: &str, count: usize) -> Section {
+    let note = l10n.tr_with("session-readmit-help", [("count", count.into())]);
+    let mut section = Section::new(l10n.tr("session-readmit-title")).note(note);
+    let readmit = button("readmit", l10n.tr("session-readmit")).asks(l10n.tr("session-readmit-sure"));
+    section.forms.push(Form::post("", here, vec![readmit]));
+    section
+}
+
 fn describe_rule(l10n: &Localizer, plan: &SeatingPlan, mark: &SeatMark, seats: &BTreeSet<SeatNo>) -> (String, String) {
     const NAMED_MAX: usize = 40;
     let holder = holder_name(l10n, mark);
@@ -115,9 +124,10 @@ struct SessionOverview {
     bookings: Vec<Booking>,
     programme: Arc<Programme>,
     tills: BTreeMap<TillId, Holdings>,
+    readmission_count: usize,
 }
 
-fn read_overview(venue: &Venue, id: SessionId) -> Result<SessionOverview, TicketError> {
+fn read_overview(venue: &Venue, id: SessionId, now: VenueTime) -> Result<SessionOverview, TicketError> {
     let (session, plan) = venue.session(id)?;
     Ok(SessionOverview {
         rules: venue.seat_rules(session.hall),
@@ -127,16 +137,20 @@ fn read_overview(venue: &Venue, id: SessionId) -> Result<SessionOverview, Ticket
         bookings: venue.bookings_of(id),
         programme: venue.programme(),
         tills: venue.holdings(),
+        readmission_count: venue.readmission_count(id, now),
     })
 }
 
 async fn render(page: &ManagerPage, id: SessionId, seat: Option<SeatNo>, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
     let here = format!("{}/{id}", schedule::PATH);
-    let SessionOverview { rules, session, plan, map, bookings, programme, tills } =
-        page.run(l10n, move |venue, _| read_overview(venue, id)).await?;
+    let SessionOverview { rules, session, plan, map, bookings, programme, tills, readmission_count } =
+        page.run(l10n, move |venue, now| read_overview(venue, id, now)).await?;
 
     let mut sections = Vec::new();
+    if readmission_count > 0 {
+        sections.push(readmission_section(l10n, &here, readmission_count));
+    }
     if let Some(seat) = seat {
         let history = reports::history(&page.database.reader, (id, seat)).await.map_err(HttpError::internal)?;
         let title = l10n.tr_with("session-history-of", [("name", plan.name_of(seat).into())]);
@@ -214,6 +228,7 @@ enum SessionAction {
     Release,
     Scale,
     Edit,
+    Readmit,
     CancelPublic,
     CancelAllPublic,
     Cancel,
@@ -296,7 +311,8 @@ pub(super) async fn act(
     let by = page.principal.name.clone();
     let form = sent.value;
     let action = form.action;
-    let SessionOverview { session, programme, .. } = page.run(l10n, move |venue, _| read_overview(venue, id)).await?;
+    let SessionOverview { session, programme, .. } =
+        page.run(l10n, move |venue, now| read_overview(venue, id, now)).await?;
     if action == SessionAction::Edit
         && let Some(stale) = session_edit::form(l10n, &here, &session, &programme).stale(l10n, &sent.pairs)
     {
@@ -313,7 +329,17 @@ pub(super) async fn act(
             SessionAction::Scale => {
                 edit(&page, id, SessionEdit { scale: Some(form.scale), ..SessionEdit::default() }).await?
             }
-            SessionAction::Edit => edit(&page, id, session_edit::read_edit(l10n, &programme, &sent.pairs)?).await?,
+            SessionAction::Edit => {
+                let wanted = session_edit::read_edit(l10n, &programme, &sent.pairs)?;
+                let sessions = BTreeSet::from([id]);
+                let request =
+                    MoveRequest { sessions: &sessions, edit: &wanted, sent: &sent.pairs, action: &here, back: &here };
+                if let Some(question) = move_question::ask(&page, request).await? {
+                    return Ok(question);
+                }
+                edit(&page, id, wanted).await?
+            }
+            SessionAction::Readmit => change_venue(&page, move |venue, now| venue.readmit(id, &by, now)).await?,
             SessionAction::CancelPublic | SessionAction::CancelAllPublic => {
                 let only = (action == SessionAction::CancelPublic).then_some(id);
                 page.run(l10n, move |venue, now| venue.cancel_public_bookings(only, &by, now)).await?;
@@ -323,13 +349,13 @@ pub(super) async fn act(
             }
             SessionAction::History => {
                 let seats = page.run(l10n, move |venue, _| form.target_seats(venue, id)).await?;
-                return Ok(format!("seat={}", seats.first().unwrap_or(&0)));
+                return Ok(redirect(&format!("{here}?seat={}", seats.first().unwrap_or(&0))));
             }
         }
-        Ok(format!("done={}", <&str>::from(action)))
+        Ok(redirect(&format!("{here}?done={}", <&str>::from(action))))
     };
     match done.await {
-        Ok(query) => Ok(redirect(&format!("{here}?{query}"))),
+        Ok(response) => Ok(response),
         Err(refusal) => render(&page, id, None, Flash::refused(refusal, sent.pairs)).await,
     }
 }

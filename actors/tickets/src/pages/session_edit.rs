@@ -6,6 +6,7 @@ use web::forms::{Choice, Field, FieldKind, Form, FormData, button, cell, choice}
 use web::http_error::HttpError;
 use web::texts::Localizer;
 
+use super::move_question::ASK_FIRST;
 use super::read;
 use crate::programme::{Programme, Session};
 use crate::venue::planning::{NewStart, SessionEdit};
@@ -54,7 +55,7 @@ pub(super) fn form(l10n: &Localizer, here: &str, session: &Session, programme: &
     values["starts"] = moment(session.starts).into();
     values["sales_from"] = session.sales_from.map(moment).into();
     let form = Form::post("", here, vec![button("edit", l10n.tr("save"))]).note(l10n.tr("session-edit-help"));
-    form.fields(fields(l10n, programme)).editing(&values)
+    form.hidden(ASK_FIRST, "true").fields(fields(l10n, programme)).editing(&values)
 }
 
 pub(super) fn read_edit(l10n: &Localizer, programme: &Programme, sent: &FormData) -> Result<SessionEdit, HttpError> {

@@ -93,9 +93,6 @@ impl Venue {
                 if is_moved(&before, &session) {
                     session.latest_end = session.latest_end.max(Some(before.needed_until().max(session.ends)));
                 }
-                if session.starts >= before.ends && !self.is_redoing {
-                    self.forget_admissions(id, now);
-                }
                 if before.hall != session.hall {
                     let seats = moves
                         .entry([before.hall, session.hall])

@@ -28,21 +28,23 @@ pub(crate) struct ObeyedOrder {
     outcome: PlanningOutcome,
 }
 
-fn edit_of(change: &ScheduleChange) -> SessionEdit {
-    SessionEdit {
-        show: change.show.clone(),
-        hall: change.hall,
-        scale: change.scale.clone(),
-        series: change.series.clone(),
-        start: Some(NewStart::Later(TimeDelta::minutes(change.minutes_later.into()))),
-        is_draft: match change.action {
-            ScheduleAction::Publish => Some(false),
-            ScheduleAction::Withdraw => Some(true),
-            ScheduleAction::Copy => change.is_draft.or(Some(true)),
-            _ => change.is_draft,
-        },
-        sales_from: change.sales_from.map(Some),
-        pretix_date: None,
+impl From<&ScheduleChange> for SessionEdit {
+    fn from(change: &ScheduleChange) -> SessionEdit {
+        SessionEdit {
+            show: change.show.clone(),
+            hall: change.hall,
+            scale: change.scale.clone(),
+            series: change.series.clone(),
+            start: Some(NewStart::Later(TimeDelta::minutes(change.minutes_later.into()))),
+            is_draft: match change.action {
+                ScheduleAction::Publish => Some(false),
+                ScheduleAction::Withdraw => Some(true),
+                ScheduleAction::Copy => change.is_draft.or(Some(true)),
+                _ => change.is_draft,
+            },
+            sales_from: change.sales_from.map(Some),
+            pretix_date: None,
+        }
     }
 }
 
@@ -81,7 +83,7 @@ impl Venue {
         now: VenueTime,
         clock: &Clock,
     ) -> Result<Vec<SessionId>, ValidationError> {
-        let edit = edit_of(&change);
+        let edit = SessionEdit::from(&change);
         let ScheduleChange { action, sessions: mut ids, starts, .. } = change;
         // Ticking a whole day must not cancel this morning's session, whose guests would then be owed their money.
         let is_coming = |id: &SessionId| self.sessions.get(id).is_some_and(|session| session.is_coming(now));

@@ -176,20 +176,10 @@ impl Venue {
         zones.into_iter().find_map(|(_, zone)| best(plan, 1, is_free, |seat| seat.zone == zone)?.seats.pop())
     }
 
-    /// A session that is put off after its guests have come in is a new occasion, for which they keep their seats.
-    pub(super) fn forget_admissions(&mut self, session: SessionId, now: VenueTime) {
-        for (seat, slot) in Vec::from_iter(self.slots(session).map(|(seat, slot)| (*seat, slot.clone()))) {
-            let Some(SeatHolder::Ticket(id)) = slot.taker else { continue };
-            let visit = self.visits.get(&seat).copied();
-            let nonces: Vec<Uuid> = match visit {
-                Some(visit) => visit.entry.iter().map(|entry| entry.scan).collect(),
-                None => self.scans(id).iter().map(|scan| scan.nonce).collect(),
-            };
-            let Some(sold) = self.tickets.get(&id).filter(|_| !nonces.is_empty()) else { continue };
-            self.strike_scans(sold.grant(), nonces);
-            if let Some(visit) = visit {
-                self.put_visit(seat, Some(PassVisit { entry: None, is_booked: true, ..visit }), now);
-            }
+    /// If the holder of a pass has come in for this seat, it is kept for them as if they were still to come.
+    pub(super) fn book_visit_again(&mut self, seat: SeatRef, now: VenueTime) {
+        if let Some(visit) = self.visits.get(&seat).copied() {
+            self.put_visit(seat, Some(PassVisit { entry: None, is_booked: true, ..visit }), now);
         }
     }
 

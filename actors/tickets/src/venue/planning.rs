@@ -52,7 +52,7 @@ pub struct SessionEdit {
 }
 
 impl SessionEdit {
-    fn applied_to(&self, session: &Session) -> Session {
+    pub(crate) fn applied_to(&self, session: &Session) -> Session {
         let edit = self.clone();
         let session = session.clone();
         Session {

@@ -9,6 +9,7 @@ mod exchanges;
 mod gates;
 mod halls;
 mod invariants;
+mod moves;
 mod museums;
 mod online;
 mod pages;

@@ -108,6 +108,7 @@ fn a_member_of_all_halls_books_a_seat_and_comes_once_a_day() {
 
         // The session is put off until tomorrow evening, and that day's visit is kept for it.
         post(&admin, "/tickets/calendar", "do=change&sessions=1&days=1&minutes=300").await.unwrap();
+        post(&admin, "/sessions/1", "do=readmit").await.unwrap();
         house.pass(24 * 60).await;
         assert_eq!(house.scan(FIRST_GATE, &codes[0], false).await, GateVerdict::Early(june("02 16:55")));
         house.pass(300).await;

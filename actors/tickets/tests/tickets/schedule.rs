@@ -49,6 +49,7 @@ fn tickets_admit_at_the_new_time_and_never_at_the_printed_one() {
         assert_refused(&admin, CALENDAR, "do=change&sessions=1&days=3", "the hall is busy").await;
         post(&admin, CALENDAR, "do=change&sessions=2&days=-2").await.unwrap();
         post(&admin, CALENDAR, "do=change&sessions=1&days=3&minutes=-45").await.unwrap();
+        post(&admin, "/sessions/1", "do=readmit").await.unwrap();
         assert_eq!(house.refund(1, &sale, 1).await, Ok(money("2500")));
         house.agree().await;
         assert_eq!(house.scan(FIRST_GATE, &put_off[1], false).await, GateVerdict::Early(june("04 11:25")));

@@ -99,6 +99,7 @@ impl VenuePlanner {
 impl ScheduleDesk for VenuePlanner {
     const ASSETS: &str = "/programme/calendar";
     const HAS_SESSION_PAGES: bool = false;
+    const HAS_LIVE_COUNTS: bool = false;
 
     fn l10n(&self) -> &Localizer {
         &self.page.l10n

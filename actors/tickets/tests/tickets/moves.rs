@@ -1,0 +1,91 @@
+//! A move asks first and keeps every admission, and only a manager lets guests in again.
+
+use sandbox::house::*;
+use sandbox::in_system;
+use sandbox::visitor::Visitor;
+use tickets::admission::GateVerdict::{Admitted, Used};
+
+use crate::schedule::{june, post, sessions};
+
+const CALENDAR: &str = "/tickets/calendar";
+const ASKS_FIRST: &str = "name=\"ask_first\" value=\"true\"";
+
+fn between<'a>(text: &'a str, start: &str, end: &str) -> &'a str {
+    text.split_once(start).expect(start).1.split_once(end).expect(end).0
+}
+
+/// Sends the form of the question as a browser would.
+async fn agree_to(admin: &Visitor, path: &str, question: &str) {
+    let form = between(question, &format!("action=\"{path}\" id=\"move\""), "</form>");
+    let inputs = form.split("<input").skip(1);
+    let fields = inputs.map(|input| (between(input, "name=\"", "\""), between(input, "value=\"", "\"")));
+    admin.submit(path, &Vec::from_iter(fields)).await;
+}
+
+#[test]
+fn enter_copies_and_a_move_of_guests_or_of_several_sessions_asks_first() {
+    in_system(async {
+        let house = House::open(1, 0).await;
+        let admin = Visitor::admin_of(&house.chain, &house.store).await;
+        house.plan(RED, "", [60, 240, 420]).await;
+        house.sell(1, seats(1, 0..3)).await;
+        house.agree().await;
+        let starts = async || Vec::from_iter(sessions(&house).await.iter().map(|session| session.starts));
+
+        let week = admin.page("/sessions").await;
+        let form = between(&week, &format!("action=\"{CALENDAR}\""), "</form>");
+        assert!(between(form, "type=\"submit\"", ">").contains("value=\"copy\""), "{form}");
+        assert!(form.contains(ASKS_FIRST));
+        assert!(admin.page("/sessions/1").await.contains(ASKS_FIRST));
+
+        for (change, count, guests) in [("1&hall=2", 1, 3), ("1&show=Paper Foxes", 1, 3), ("2,3&days=1", 2, 0)] {
+            let page = post(&admin, CALENDAR, &format!("ask_first=true&do=change&sessions={change}")).await.unwrap();
+            let summary = format!("Sessions to change: {count}. Seats sold or reserved: {guests}.");
+            assert!(page.contains(&summary), "{change}");
+        }
+        let question = post(&admin, CALENDAR, "ask_first=true&do=change&sessions=1,2&days=7").await.unwrap();
+        post(&admin, CALENDAR, "ask_first=true&do=change&sessions=3&minutes=15").await.unwrap();
+        assert_eq!(starts().await, ["01 13:00", "01 16:00", "01 19:15"].map(june));
+        agree_to(&admin, CALENDAR, &question).await;
+
+        let edit = "ask_first=true&do=edit&show=The Long Tide&hall=1&scale=Cinema&starts=2026-06-09T10:00";
+        let question = post(&admin, "/sessions/1", edit).await.unwrap();
+        assert_eq!(starts().await, ["08 13:00", "08 16:00", "01 19:15"].map(june));
+        agree_to(&admin, "/sessions/1", &question).await;
+        assert_eq!(starts().await[0], june("09 10:00"));
+        house.close().await;
+    });
+}
+
+#[test]
+fn a_used_ticket_stays_used_through_moves_until_a_manager_admits_its_guest_again() {
+    in_system(async {
+        let house = House::open(1, 1).await;
+        let admin = Visitor::admin_of(&house.chain, &house.store).await;
+        house.plan(RED, "", [40]).await;
+        let (sale, codes) = house.sell(1, seats(1, 0..2)).await;
+        assert_eq!(house.scan(FIRST_GATE, &codes[0], false).await, Admitted(None));
+        house.agree().await;
+
+        post(&admin, CALENDAR, "do=change&sessions=1&days=7").await.unwrap();
+        assert_eq!(house.refund(1, &sale, 1).await, Err("tickets_used".into()));
+        post(&admin, CALENDAR, "do=change&sessions=1&days=-7").await.unwrap();
+        post(&admin, "/sessions/1", "do=readmit").await.expect_err("the guest came in for this time");
+        house.agree().await;
+        assert!(matches!(house.scan(FIRST_GATE, &codes[0], false).await, Used(..)));
+        assert_eq!(house.report("tickets_session").await[0]["admissions"], 1);
+
+        post(&admin, CALENDAR, "do=change&sessions=1&minutes=60").await.unwrap();
+        house.pass(60).await;
+        house.agree().await;
+        assert_eq!(house.scan(FIRST_GATE, &codes[1], false).await, Admitted(None));
+        house.agree().await;
+        assert!(admin.page("/sessions/1").await.contains("before the session was put off: 1."));
+        post(&admin, "/sessions/1", "do=readmit").await.unwrap();
+        house.agree().await;
+        assert_eq!(house.scan(FIRST_GATE, &codes[0], false).await, Admitted(None));
+        assert!(matches!(house.scan(FIRST_GATE, &codes[1], false).await, Used(..)));
+        assert_eq!(house.incidents().await, ["scan_undone"]);
+        house.close().await;
+    });
+}
