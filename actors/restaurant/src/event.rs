@@ -14,7 +14,7 @@ use crate::bill::BillRow;
 use crate::command::CheckPayment;
 use crate::online::inbox::OnlineEvent;
 use crate::order::{
-    CheckId, GuestDetails, LineId, LinePick, LineTerms, OrderHead, OrderId, OrderLine, PaymentClaim, times,
+    BacklogMark, CheckId, GuestDetails, LineId, LinePick, LineTerms, OrderHead, OrderId, OrderLine, PaymentClaim, times,
 };
 use crate::portion::Portion;
 use crate::setup::ServiceCharge;
@@ -30,6 +30,16 @@ pub struct OrderFact {
     /// It is `None` for a phone or a page.
     #[serde(default)]
     pub till: Option<TillId>,
+}
+
+impl OrderFact {
+    pub(crate) fn mark_added_lines(&mut self, mark: BacklogMark) {
+        for event in &mut self.events {
+            if let OrderEvent::Added { line, .. } = event {
+                line.backlog = Some(mark);
+            }
+        }
+    }
 }
 
 /// Lines go to this check. If it is locked or gone when the event arrives, they go to another one and are never lost.

@@ -102,10 +102,12 @@ impl Floor {
 
     /// Returns the check of a line, and the line's index in it.
     fn line_mut(&mut self, id: LineId) -> Option<(&mut Check, usize)> {
-        let check = self.line(id)?.check.id;
-        let check = self.check_mut(check)?;
-        let index = check.lines.iter().position(|line| line.id == id)?;
-        Some((check, index))
+        // A late fact can give two orders a check of the same id, so the check is found by its line.
+        let order = self.line(id)?.order.head.id;
+        self.order_mut(order)?.checks.iter_mut().find_map(|check| {
+            let index = check.lines.iter().position(|line| line.id == id)?;
+            Some((check, index))
+        })
     }
 
     /// Prices a check anew after what it holds has changed. Moving lines within an order must not lead here.
@@ -217,6 +219,8 @@ impl Floor {
 
     /// Returns the intended check, or else an open one. `seed` names a new check if the intended one is locked.
     fn destination(&mut self, Destination { head, check, terms }: &Destination, seed: Uuid) -> &mut Check {
+        let is_locked = self.orders.get(&head.id).is_some_and(|order| order.has_locked_check(*check));
+        let new_id = if is_locked { self.unused_check_id(seed) } else { *check };
         let order = Arc::make_mut(self.orders.entry(head.id).or_insert_with(|| Arc::new(Order::new(head.clone()))));
         let intended = order.checks.iter().position(|existing| existing.id == *check);
         let open = match intended {
@@ -224,11 +228,19 @@ impl Floor {
             _ => intended,
         };
         let index = open.unwrap_or_else(|| {
-            let id = if intended.is_some() { CheckId(derived(seed, "check")) } else { *check };
-            order.checks.push(Check::new(id, *terms));
+            order.checks.push(Check::new(new_id, *terms));
             order.checks.len() - 1
         });
         &mut order.checks[index]
+    }
+
+    /// A line may be turned away from a locked check more than once, and it brings the same seed each time.
+    fn unused_check_id(&self, seed: Uuid) -> CheckId {
+        let mut id = CheckId(derived(seed, "check"));
+        while self.check(id).is_some() {
+            id = CheckId(derived(id.0, "check"));
+        }
+        id
     }
 
     fn add(&mut self, to: &Destination, line: &OrderLine) -> Vec<OrderIncident> {
@@ -256,11 +268,16 @@ impl Floor {
         // Portions that were voided meanwhile count as sent too, so that they are cancelled.
         let Some((_, first)) = found.first_mut() else { return voided };
         *first += voided;
-        for (id, count) in found {
-            let Some((check, index)) = self.line_mut(id) else { continue };
-            // A line is sent whole, so a second ticket is a marked copy of the first, not more food.
-            check.lines[index].sent = check.lines[index].sent.max(count);
-            check.lines[index].tickets.extend(tickets);
+        for (found_id, count) in found {
+            let Some((check, index)) = self.line_mut(found_id) else { continue };
+            let line = &mut check.lines[index];
+            // A ticket orders what its own line still lacked. Anything beyond that, or for a line that only stands in,
+            // may be a marked copy of an earlier ticket and not more food.
+            if found_id == id {
+                line.sent += count.min(line.count.saturating_sub(line.sent));
+            }
+            line.sent = line.sent.max(count);
+            line.tickets.extend(tickets);
         }
         0
     }
@@ -420,6 +437,10 @@ impl Order {
             paid: Vec::new(),
             voided: Money::ZERO,
         }
+    }
+
+    fn has_locked_check(&self, id: CheckId) -> bool {
+        self.checks.iter().any(|check| check.id == id && check.is_locked())
     }
 
     fn drop_if_empty(&mut self, id: CheckId) {

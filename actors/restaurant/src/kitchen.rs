@@ -70,6 +70,12 @@ impl OutgoingTickets {
         }
     }
 
+    /// A till's queue has evidently got the tickets that it has handed over, even if its answer to them was lost.
+    pub(crate) fn on_handed_over(&mut self, taken: &[KitchenTicketId]) {
+        self.delivered.extend(self.tickets.iter().map(|ticket| ticket.id).filter(|id| taken.contains(id)));
+        self.tickets.retain(|ticket| !taken.contains(&ticket.id));
+    }
+
     /// `offered` are the tickets of the request; `answer` is `None` if there was none.
     pub(crate) fn on_delivery(&mut self, offered: &[KitchenTicketId], answer: Option<&DeliveryResponse>) {
         let mut states = std::mem::take(&mut self.kitchen.board.states);
@@ -115,6 +121,14 @@ mod tests {
         let ticket = json!({ "id": Uuid::max(), "number": "1-1", "order": Uuid::nil(), "kind": "table", "place": "5",
             "waiter": "Anna", "at": "2026-06-01T12:00:00Z", "station": "kitchen", "items": [item] });
         serde_json::from_value(ticket).expect("a ticket")
+    }
+
+    #[test]
+    fn a_ticket_that_was_handed_over_is_not_offered_again() {
+        let mut outgoing = OutgoingTickets::of(vec![soups(2)]);
+        outgoing.on_handed_over(&[soups(2).id]);
+        assert!(outgoing.next_delivery(&Floor::default()).tickets.is_empty());
+        assert_eq!(outgoing.delivered, [soups(2).id]);
     }
 
     #[test]

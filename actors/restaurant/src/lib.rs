@@ -8,6 +8,7 @@
 //! Invariants:
 //! - I-R1 No accepted line is lost or doubled, and each accepted command has one sequence number.
 //! - I-R2 The tickets of a line add up to what the kitchen was told, and it is told the difference from what is wanted.
+//! - I-R3 A ticket for portions that the kitchen may have had already is marked as a repeat.
 //! - I-R4 The parts of a split add up to the check, in money, promotions, taxes and quantities.
 //! - I-R5 Unless a supervisor takes an order over, at most one till pays a check, even if tills are cut off.
 //! - I-R6 The stop list is exact while tills are connected. One that is cut off sells from its share.

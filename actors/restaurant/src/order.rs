@@ -253,6 +253,19 @@ pub struct OrderLine {
     /// It was held in another order, and waits for a fire even if this order is past its course.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_held: bool,
+    /// It is set if the line reached the server ahead of later facts of its till.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) backlog: Option<BacklogMark>,
+}
+
+/// Names a till that may have printed a line alone, and has yet to say so.
+///
+/// A till fetches orders only after its last fact is in. So the doubt ends when it has seen the command `since`, and
+/// neither a late copy of a request nor a restart of the server can end it sooner.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct BacklogMark {
+    pub(crate) till: TillId,
+    pub(crate) since: u64,
 }
 
 /// The totals of a line's cost. The tills of earlier releases know nothing else of it.

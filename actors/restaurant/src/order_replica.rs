@@ -140,6 +140,13 @@ impl OrderReplica {
 
     /// Carries out a request without the server, and keeps its events for it.
     async fn decide_alone(&mut self, request: &Request, failure: SyncFailure) -> OrderResult {
+        // After a restart a sale may be reported again under its id. The new fact would replace the waiting one, which
+        // alone says what the kitchen was told.
+        let is_sale = matches!(request.command, OrderCommand::Settle(_) | OrderCommand::SellDirectly(_));
+        if is_sale && self.ports.store.has(RowKind::Fact, request.id).await? {
+            return Ok(None);
+        }
+
         let is_in_doubt = failure == SyncFailure::InDoubt;
         let is_full = self.unsent >= FACTS_MAX || self.outgoing.is_full();
         let orders_more = matches!(

@@ -32,7 +32,7 @@ use crate::floor::Floor;
 use crate::kitchen::OutgoingTickets;
 use crate::menu_keeper::PublishedMenu;
 use crate::online::inbox::OnlineCommand;
-use crate::order::Order;
+use crate::order::{BacklogMark, Order};
 use crate::order_error::OrderError;
 use crate::recent_commands::RecentCommands;
 use crate::reports::{EntryLog, StoreRecords};
@@ -203,11 +203,19 @@ impl RestaurantServer {
     }
 
     /// A fact is skipped if its command was accepted before: then the till had only missed the answer.
-    async fn take_facts(&mut self, change: &mut PendingCommit, facts: &[OrderFact]) -> Result<(), DbErr> {
+    async fn take_facts(
+        &mut self,
+        change: &mut PendingCommit,
+        till: TillId,
+        report: &mut OrderSyncRequest,
+    ) -> Result<(), DbErr> {
         let menu = self.ports.menu.borrow().clone();
         let now_ms = self.ports.clock.now_ms();
-        for fact in facts {
+        for fact in &mut report.facts {
             if !matches!(self.earlier_outcome(fact.id).await?, Some(Ok(_))) {
+                if !report.ends_backlog {
+                    fact.mark_added_lines(BacklogMark { till, since: change.sequence + 1 });
+                }
                 change.accept(fact, &Ok(None), PrintedBy::Till, now_ms);
                 let cancellations = cancel_late_voids(&change.floor, self.context(change, &menu, None), fact);
                 if !cancellations.events.is_empty() {
@@ -370,8 +378,15 @@ impl Handle<FromTill> for RestaurantServer {
         FromTill(till, mut report): FromTill,
         _: &Scope<RestaurantServer>,
     ) -> Result<OrderSyncResponse, OrderError> {
+        // This comes first, so that the till's first command after its backlog finds that complete.
+        if !report.has_more {
+            // A number from the future is that of a database which has since been replaced by a backup.
+            let seen = self.seen.entry(till).or_default();
+            *seen = if report.seen > self.sequence { 0 } else { report.seen.max(*seen) };
+        }
+
         let mut change = self.begin_commit();
-        self.take_facts(&mut change, &report.facts).await?;
+        self.take_facts(&mut change, till, &mut report).await?;
         let has_tickets = !self.outgoing.is_full();
         if has_tickets {
             change.tickets.extend(report.tickets.drain(..).map(|ticket| self.outgoing.kept_apart(ticket)));
@@ -392,10 +407,6 @@ impl Handle<FromTill> for RestaurantServer {
         if report.has_more {
             return Ok(OrderSyncResponse { has_tickets, ..OrderSyncResponse::default() });
         }
-
-        // A number from the future is that of a database which has since been replaced by a backup.
-        let seen = self.seen.entry(till).or_default();
-        *seen = if report.seen > self.sequence { 0 } else { report.seen.max(*seen) };
         Ok(OrderSyncResponse { outcome, has_tickets, ..self.changes_for_till(&report) })
     }
 }

@@ -196,6 +196,11 @@ impl OrderStore {
         record::Entity::find().filter(record::Column::Kind.eq(kind)).fetch_count(&self.database.reader).await
     }
 
+    pub(crate) async fn has(&self, kind: RowKind, id: Uuid) -> Result<bool, DbErr> {
+        let select = db::sql("SELECT id FROM record WHERE kind = $1 AND id = $2", [kind.into(), id.to_string().into()]);
+        Ok(select.fetch_value::<String>(&self.database.reader).await?.is_some())
+    }
+
     pub(crate) async fn last_sequence(&self) -> Result<u64, DbErr> {
         let last = db::sql("SELECT MAX(sequence) FROM command", []).fetch_value(&self.database.reader).await?;
         Ok(last.map_or(0, i64::unsigned_abs))

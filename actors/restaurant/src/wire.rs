@@ -38,8 +38,10 @@ impl LinkRequest for OrdersRpc {
 pub(crate) struct OrderSyncRequest {
     /// The till has decided these alone. The oldest is first.
     pub(crate) facts: Vec<OrderFact>,
-    /// More facts follow. Until they are in, the till wants no orders and has seen nothing.
+    /// More facts may follow. Until they are in, the till wants no orders and has seen nothing.
     pub(crate) has_more: bool,
+    /// The till has no facts besides these. Tills of earlier releases never say so.
+    pub(crate) ends_backlog: bool,
     pub(crate) request: Option<Request>,
     /// The till's own print queue has printed these, or has given them up.
     pub(crate) tickets: Vec<KitchenTicket>,

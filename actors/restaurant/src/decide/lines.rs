@@ -95,6 +95,7 @@ impl DecisionDraft<'_> {
             sum_off: Money::ZERO,
             share: None,
             is_held: false,
+            backlog: None,
         }
     }
 
@@ -163,6 +164,7 @@ impl DecisionDraft<'_> {
                 }
                 self.push(OrderEvent::Noted(incident));
             }
+            self.repeat_before_void((id, count));
             self.push(OrderEvent::Voided((id, count), label));
         }
         self.cancel_voided();

@@ -2,12 +2,41 @@
 
 use messages::v1::kitchen::{KitchenTicket, KitchenTicketId, NoticeKind, TicketItem, TicketNotice};
 
-use super::DecisionDraft;
+use super::{DecisionContext, DecisionDraft};
 use crate::event::{LineChange, LineLabel, OrderEvent};
+use crate::floor::FoundLine;
 use crate::menu::DiningOption;
-use crate::order::{Check, Order, OrderHead, OrderId, OrderLine, derived, grouped};
+use crate::order::{Check, LineId, LinePick, Order, OrderHead, OrderId, OrderLine, derived, grouped};
 use crate::order_error::OrderError;
 use crate::portion::{KitchenItem, without};
+
+/// The lines that go out together, on one ticket for each station.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum TicketRound {
+    Plain,
+    /// A till may have printed these lines already.
+    Repeat,
+    RepeatBeforeVoid(LineId),
+}
+
+impl TicketRound {
+    /// The ids of its tickets follow from this text.
+    fn purpose(self) -> String {
+        match self {
+            TicketRound::Plain => "items".to_owned(),
+            TicketRound::Repeat => "repeated items".to_owned(),
+            TicketRound::RepeatBeforeVoid(line) => format!("repeated {line}"),
+        }
+    }
+}
+
+impl DecisionContext<'_> {
+    /// Returns whether the rest of a till's backlog may still say that the line was sent (I-R3).
+    fn may_be_printed(&self, line: &OrderLine) -> bool {
+        let Some(mark) = line.backlog else { return false };
+        line.sent < line.count && self.seen.get(&mark.till).is_none_or(|seen| *seen < mark.since)
+    }
+}
 
 impl DecisionDraft<'_> {
     /// Makes an empty ticket. `pending_tickets` counts the tickets of this command that are not applied yet.
@@ -56,7 +85,29 @@ impl DecisionDraft<'_> {
         }
     }
 
+    /// A till's late word that it has printed a dish leads to a cancellation only while a portion is left. So the last
+    /// portions are sent as a repeat first, and their cancellation is right whether the kitchen had them or not.
+    pub(super) fn repeat_before_void(&mut self, (id, count): LinePick) {
+        let Some(FoundLine { order, line, .. }) = self.floor.line(id) else { return };
+        if !self.context.may_be_printed(line) {
+            return;
+        }
+        let order = order.head.id;
+        let lines = self.floor.checks().flat_map(|(_, check)| &check.lines);
+        let wanted: u32 = lines.filter(|line| line.id.origin == id.origin).map(|line| line.count).sum();
+        if count == wanted {
+            self.send_round(order, TicketRound::RepeatBeforeVoid(id), |_, line| line.id == id);
+        }
+    }
+
+    /// Repeats get tickets of their own, so that no cook skips a new dish because it stands beside one.
     pub(super) fn notify_kitchen(&mut self, order: OrderId, is_due: impl Fn(&Check, &OrderLine) -> bool) {
+        let context = self.context;
+        self.send_round(order, TicketRound::Plain, |check, line| is_due(check, line) && !context.may_be_printed(line));
+        self.send_round(order, TicketRound::Repeat, |check, line| is_due(check, line) && context.may_be_printed(line));
+    }
+
+    fn send_round(&mut self, order: OrderId, round: TicketRound, is_due: impl Fn(&Check, &OrderLine) -> bool) {
         let Ok(order) = self.order(order) else { return };
         let mut lines: Vec<&OrderLine> = Vec::new();
         for check in &order.checks {
@@ -65,12 +116,14 @@ impl DecisionDraft<'_> {
         lines.sort_by_key(|line| line.course);
 
         let mut tickets: Vec<KitchenTicket> = Vec::new();
+        let purpose = round.purpose();
         let mut line_events = Vec::new();
         for line in lines {
             let by = line.count as i32 - line.sent as i32;
             let mut ids = Vec::new();
             for cooked in &line.portion.cooked {
-                let ticket = self.ticket_for_station(&mut tickets, order, &cooked.station, "items");
+                let ticket = self.ticket_for_station(&mut tickets, order, &cooked.station, &purpose);
+                ticket.is_repeat = round != TicketRound::Plain;
                 add_item(&mut ticket.items, ticket_item(cooked, line, by));
                 ticket.amends.extend(&line.tickets);
                 ids.push(ticket.id);
@@ -126,7 +179,7 @@ impl DecisionDraft<'_> {
             let line = shares[0];
             for cooked in &line.portion.cooked {
                 let ticket = self.ticket_for_station(&mut tickets, order, &cooked.station, &purpose);
-                add_item(&mut ticket.items, ticket_item(cooked, line, line.count as i32));
+                add_item(&mut ticket.items, ticket_item(cooked, line, line.count.min(line.sent) as i32));
                 ticket.amends.extend(&line.tickets);
             }
         }
@@ -148,7 +201,8 @@ impl DecisionDraft<'_> {
     ) -> Result<Vec<KitchenTicketId>, OrderError> {
         let order = self.order(id)?;
         let purpose = format!("changed {}", old.id);
-        let count = old.count as i32;
+        // Portions that are not sent yet go out in their new form with the next send.
+        let count = old.count.min(old.sent) as i32;
         let mut tickets = Vec::new();
         for cooked in without(&old.portion.cooked, &change.portion.cooked) {
             let ticket = self.ticket_for_station(&mut tickets, order, &cooked.station, &purpose);
@@ -189,5 +243,180 @@ fn add_item(items: &mut Vec<TicketItem>, item: TicketItem) {
     match items.iter_mut().find(is_same) {
         Some(same) => same.count += item.count,
         None => items.push(item),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+    use std::sync::Arc;
+
+    use domain::ids::{ItemCode, TillId};
+    use domain::item::Item;
+    use domain::money::Money;
+    use domain::vat::VatRate;
+    use messages::codec::{from_body, to_body};
+    use messages::v1::kitchen::OrderKind;
+    use messages::v1::settings::TaxRules;
+
+    use super::*;
+    use crate::command::{MoveTarget, OrderCommand, Request};
+    use crate::decide::decide;
+    use crate::event::OrderFact;
+    use crate::floor::Floor;
+    use crate::menu::{DishChoice, Menu};
+    use crate::order::BacklogMark;
+    use crate::setup::{ALL_ITEMS, MenuEntry, RestaurantSetup};
+
+    const MARK: BacklogMark = BacklogMark { till: TillId(1), since: 7 };
+
+    /// A clone stands for a till that is cut off.
+    #[derive(Clone, Default)]
+    struct Diner {
+        floor: Floor,
+        seen: BTreeMap<TillId, u64>,
+    }
+
+    impl Diner {
+        fn apply(&mut self, fact: &OrderFact) {
+            for event in &fact.events {
+                self.floor.apply(event, 1);
+            }
+        }
+
+        fn run(&mut self, command: OrderCommand) -> OrderFact {
+            let soup =
+                Item::new(ItemCode("1".to_owned()), "Soup".to_owned(), Money::from_minor(600), VatRate::percent(10));
+            let entries = vec![MenuEntry { station: Some("kitchen".to_owned()), ..MenuEntry::of(ALL_ITEMS) }];
+            let setup = RestaurantSetup { entries, ..RestaurantSetup::default() };
+            let menu = Menu::of(&setup, std::iter::once(&soup), &TaxRules::default());
+            let at = "2026-06-01T12:00:00Z".parse().expect("a time");
+            let context = DecisionContext { menu: &menu, at, till: None, sequence: Some(1), seen: &self.seen };
+            let fact = decide(&self.floor, context, &Request::new("Anna", command)).expect("it is accepted").fact;
+            self.apply(&fact);
+            fact
+        }
+
+        fn open(&mut self) -> OrderId {
+            OrderId(self.run(OrderCommand::Open { kind: OrderKind::Counter, table: None, guests: 1 }).id)
+        }
+
+        fn add(&mut self, order: OrderId, count: u32) -> OrderFact {
+            let choice = DishChoice::plain("1");
+            self.run(OrderCommand::Add { order, check: None, choice, count, seat: 0, course: None })
+        }
+
+        fn picks(&self, order: OrderId, count: u32) -> Vec<LinePick> {
+            vec![(self.floor.orders[&order].lines().next().expect("a line").id, count)]
+        }
+
+        fn void(&mut self, order: OrderId, count: u32) -> OrderFact {
+            let picks = self.picks(order, count);
+            self.run(OrderCommand::Void { picks, reason: String::new(), is_wasted: false })
+        }
+
+        fn send(&mut self, order: OrderId) -> String {
+            paper(&self.run(OrderCommand::Send { order }))
+        }
+
+        /// Opens an order of two soups, of which the kitchen has one.
+        fn partly_sent(&mut self) -> OrderId {
+            let order = self.open();
+            let other = self.open();
+            self.add(order, 3);
+            let picks = self.picks(order, 1);
+            self.run(OrderCommand::Move { picks, to: MoveTarget::Order(other) });
+            let late = self.clone().run(OrderCommand::Send { order: other });
+            self.void(other, 1);
+            self.apply(&late);
+            order
+        }
+
+        /// Opens an order of two soups from an unfinished backlog, and reads it again as after a restart.
+        fn half_reported(&mut self) -> OrderId {
+            let order = self.open();
+            let mut added = self.clone().add(order, 2);
+            added.mark_added_lines(MARK);
+            self.apply(&added);
+            let stored: Order = from_body(&to_body(&self.floor.orders[&order])).expect("it is read");
+            self.floor.orders.insert(order, Arc::new(stored));
+            order
+        }
+    }
+
+    /// Lists the counts on the tickets, as in "1, REPEAT 2".
+    fn paper(fact: &OrderFact) -> String {
+        let mut rows = Vec::new();
+        for event in &fact.events {
+            if let OrderEvent::Ticketed(ticket) = event {
+                let mark = if ticket.is_repeat { "REPEAT " } else { "" };
+                rows.extend(ticket.items.iter().map(|item| format!("{mark}{}", item.count)));
+            }
+        }
+        rows.join(", ")
+    }
+
+    #[test]
+    fn the_rest_of_a_partly_sent_line_is_sent_once() {
+        let mut diner = Diner::default();
+        let order = diner.partly_sent();
+        let late_copy = diner.clone().run(OrderCommand::Send { order });
+        assert_eq!(diner.send(order), "1");
+        assert_eq!(diner.send(order), "");
+        diner.apply(&late_copy);
+        assert_eq!(diner.send(order), "");
+    }
+
+    #[test]
+    fn a_change_of_a_partly_sent_line_remakes_only_what_was_sent() {
+        let mut diner = Diner::default();
+        let order = diner.partly_sent();
+        let picks = diner.picks(order, 2);
+        let choice = Some(DishChoice { note: "No salt".to_owned(), ..DishChoice::plain("1") });
+        assert_eq!(paper(&diner.run(OrderCommand::Change { picks, choice, seat: 0, course: 1 })), "-1, 1");
+        assert_eq!(diner.send(order), "1");
+    }
+
+    #[test]
+    fn only_the_lines_of_an_unfinished_backlog_are_repeats() {
+        let mut diner = Diner::default();
+        let order = diner.half_reported();
+        diner.add(order, 1);
+        assert_eq!(diner.clone().send(order), "1, REPEAT 2");
+        diner.seen.insert(MARK.till, MARK.since - 1);
+        assert_eq!(diner.clone().send(order), "1, REPEAT 2");
+        diner.seen.insert(MARK.till, MARK.since);
+        assert_eq!(diner.send(order), "3");
+    }
+
+    #[test]
+    fn the_void_of_a_dish_from_an_unfinished_backlog_reaches_the_kitchen() {
+        let mut diner = Diner::default();
+        let order = diner.half_reported();
+        assert_eq!(paper(&diner.clone().void(order, 1)), "");
+        assert_eq!(paper(&diner.void(order, 2)), "REPEAT 2, -2");
+    }
+
+    #[test]
+    fn a_line_that_two_locked_checks_turn_away_is_sent_once() {
+        let mut diner = Diner::default();
+        let first = diner.open();
+        let second = diner.open();
+        let mut till = diner.clone();
+        let added = till.add(first, 2);
+        let picks = till.picks(first, 2);
+        let moved = till.run(OrderCommand::Move { picks, to: MoveTarget::Order(second) });
+        for order in [first, second] {
+            diner.add(order, 1);
+            let check = diner.floor.orders[&order].checks[0].id;
+            diner.run(OrderCommand::PreBill { check, parts: 1, print: None });
+        }
+        diner.apply(&added);
+        diner.add(first, 1);
+        diner.apply(&moved);
+
+        assert_ne!(diner.floor.orders[&first].checks[1].id, diner.floor.orders[&second].checks[1].id);
+        assert_eq!(diner.send(second), "3");
+        assert_eq!(diner.send(second), "");
     }
 }

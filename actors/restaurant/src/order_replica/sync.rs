@@ -166,6 +166,7 @@ impl OrderReplica {
     /// Returns the tickets of the till's own queue, once that has forgotten those that the server has `taken`.
     async fn hand_over_tickets(&mut self, taken: Vec<KitchenTicketId>) -> Vec<KitchenTicket> {
         // The queue must not forget a ticket that a restart of the desk would give it again.
+        self.outgoing.on_handed_over(&taken);
         let mut batch = WriteBatch::default();
         batch.tickets(&self.outgoing.delivered, &[]);
         if self.ports.store.commit(batch).await.is_err() {
@@ -183,7 +184,9 @@ impl OrderReplica {
     async fn send_facts(&mut self) -> Result<(), SyncFailure> {
         let oldest = self.ports.store.records(RowKind::Fact, Some(FACTS_AT_ONCE)).await;
         let facts: Vec<OrderFact> = oldest.map_err(|_| SyncFailure::NotSent)?;
-        let request = OrderSyncRequest { facts: fitting(facts), has_more: true, ..OrderSyncRequest::default() };
+        let facts = fitting(facts);
+        let ends_backlog = facts.len() as u64 >= self.unsent;
+        let request = OrderSyncRequest { facts, ends_backlog, has_more: true, ..OrderSyncRequest::default() };
         self.unreported_lines.clear();
         self.call_server(&request).await?;
 

@@ -1,5 +1,6 @@
 //! OpenService through real nodes, databases, links and emulated printers.
 
+mod backlog;
 mod card_tips;
 mod changes;
 mod checks;
