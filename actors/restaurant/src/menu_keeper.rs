@@ -47,6 +47,8 @@ pub struct PublishedMenu {
     pub own_version: Option<Uuid>,
     /// These entries lead to no item.
     pub unused_entries: Vec<String>,
+    /// The owner has yet to say whether the dishes with these names are combos.
+    pub possible_combos: Vec<String>,
     pub menu: Arc<Menu>,
     pub version: Uuid,
     /// Dishes of the menu are made at these stations.
@@ -228,13 +230,16 @@ impl MenuKeeper {
             .filter(|item| menu.dish(&item.code).is_none() && !menu.parts.contains_key(&item.code))
             .map(|item| item.name.clone())
             .collect();
-        let mut unused_entries = EntryFinder::new(&self.content).unused(self.items.values());
+        let finder = EntryFinder::new(&self.content);
+        let possible_combos = self.items.values().filter(|item| finder.may_be_combo(item) && finder.serves(item));
+        let mut unused_entries = finder.unused(self.items.values());
         unused_entries.retain(|what| self.content.entry(what).is_some_and(MenuEntry::is_served));
         let published = PublishedMenu {
             content: self.content.clone(),
             is_own: self.is_own,
             own_version: self.own_version(),
             unused_entries,
+            possible_combos: possible_combos.map(|item| item.name.clone()).collect(),
             setup: self.setup.clone(),
             version: version(&menu),
             stations: menu.stations_in_use(),

@@ -22,7 +22,7 @@ pub const NONE: &str = "-";
 pub struct MenuEntry {
     /// An item's code, the name of a group, or `*` for all other items.
     pub what: String,
-    /// With `-` nobody prepares it, like a bottle of water.
+    /// With `-` nobody prepares it, like a bottle of water, or a combo of which only the parts are cooked.
     pub station: Option<String>,
     /// It is 1 to 9. The default is the first course.
     pub course: Option<u8>,
@@ -128,19 +128,25 @@ impl<'a> EntryFinder<'a> {
     pub(crate) fn resolve(&self, item: &Item) -> Option<MenuEntry> {
         let own = &self.content.entries[self.index(item)?];
         let wider = self.group_index(item.group.as_deref()).map_or(own, |index| &self.content.entries[index]);
-        let mut entry = own.or(wider);
-        if own.station.is_none() && self.is_combo(own) {
-            entry.station = None;
-        }
-        Some(entry.settled())
+        Some(own.or(wider).settled())
     }
 
     pub(crate) fn serves(&self, item: &Item) -> bool {
         self.resolve(item).is_some_and(|entry| entry.is_served())
     }
 
-    /// All that a combo must ask for are its parts, some of which are cooked apart.
-    fn is_combo(&self, entry: &MenuEntry) -> bool {
+    /// Returns whether the owner has yet to say if the item is a combo, by choosing a station or [`NONE`] for it.
+    ///
+    /// A main course with a side is set up just like a combo, so this only leads to a question. Store servers of an
+    /// earlier release make no ticket for such a dish until it is answered.
+    pub(crate) fn may_be_combo(&self, item: &Item) -> bool {
+        let Some(index) = self.index(item) else { return false };
+        let own = &self.content.entries[index];
+        let wider = self.group_index(item.group.as_deref()).map_or(own, |index| &self.content.entries[index]);
+        own.station.is_none() && wider.station.as_deref() != Some(NONE) && self.asks_only_for_parts(own)
+    }
+
+    fn asks_only_for_parts(&self, entry: &MenuEntry) -> bool {
         let mut required = self.content.groups_of(entry).filter(|group| group.least > 0);
         let has_parts = |group: &ModifierGroup| {
             group.is_cooked_apart() || group.modifiers.iter().all(|modifier| modifier.item.is_some())
@@ -192,5 +198,59 @@ impl<'a> EntryFinder<'a> {
             });
         }
         entries
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use domain::ids::ItemCode;
+    use domain::vat::VatRate;
+    use messages::v1::settings::TaxRules;
+    use serde_json::json;
+
+    use super::*;
+    use crate::menu::{ChosenModifier, DiningOption, DishChoice, Menu};
+    use crate::setup::RestaurantSetup;
+
+    fn item(name: &str, minor: i64) -> Item {
+        Item::new(ItemCode(name.to_owned()), name.to_owned(), Money::from_minor(minor), VatRate::percent(10))
+    }
+
+    /// Returns the tickets and prices of a chicken with fries, and whether its owner is asked about it.
+    fn served(own_station: Option<&str>, group_station: Option<&str>) -> String {
+        let fries = json!({ "name": "Fries", "item": "Fries", "station": "fryer" });
+        let setup = json!({
+            "entries": [
+                { "what": "Mains", "station": group_station },
+                { "what": "Chicken", "station": own_station, "groups": ["Side"] },
+            ],
+            "groups": [{ "name": "Side", "least": 1, "most": 1, "modifiers": [fries] }],
+        });
+        let setup: RestaurantSetup = serde_json::from_value(setup).expect("a set-up");
+        let items = [Item { group: Some("Mains".to_owned()), ..item("Chicken", 2_400) }, item("Fries", 500)];
+        let menu = Menu::of(&setup, items.iter(), &TaxRules::default());
+        let side = ChosenModifier { group: "Side".to_owned(), name: "Fries".to_owned(), nested: Vec::new() };
+        let choice = DishChoice { modifiers: vec![side], ..DishChoice::plain("Chicken") };
+        let portion = menu.portion(&menu.dishes[0], &choice, DiningOption::EatIn).expect("a portion");
+
+        let mut words = Vec::from_iter(portion.cooked.iter().map(|made| format!("{} at {}", made.name, made.station)));
+        words.extend(portion.items().iter().map(|sold| sold.price.to_string()));
+        if EntryFinder::new(&setup.own_menu()).may_be_combo(&items[0]) {
+            words.push("asked".to_owned());
+        }
+        words.join(", ")
+    }
+
+    #[test]
+    fn a_main_course_with_a_required_side_is_cooked_and_keeps_its_price() {
+        assert_eq!(served(None, Some("grill")), "Chicken at grill, Fries at fryer, 24.00, 0.00, asked");
+        assert_eq!(served(Some("oven"), Some(NONE)), "Chicken at oven, Fries at fryer, 24.00, 0.00");
+    }
+
+    #[test]
+    fn only_a_dish_without_a_station_is_a_combo() {
+        assert_eq!(served(Some(NONE), Some("grill")), "Fries at fryer, 0.00, 24.00");
+        assert_eq!(served(None, Some(NONE)), "Fries at fryer, 0.00, 24.00");
+        assert_eq!(served(None, None), "Fries at fryer, 0.00, 24.00, asked");
     }
 }

@@ -61,7 +61,7 @@ fn a_dish_takes_from_its_group_what_its_row_leaves_empty() {
             "Combos|Grill",
             "21||||Doneness, Side",
             "23|-|1|-|-",
-            "61||||Combo burger, Combo drink",
+            "61|-|||Combo burger, Combo drink",
             "52|BAR",
         ];
         save(&admin, MENU, &[], &[grid("entries", ENTRY_COLUMNS, &rows)]).await.unwrap();

@@ -46,7 +46,7 @@ fn names(names: &[&str]) -> Vec<String> {
 }
 
 fn entry(what: &str, station: &str, course: u8, groups: &[&str]) -> MenuEntry {
-    let station = (!station.is_empty()).then(|| station.to_owned());
+    let station = Some(station.to_owned());
     MenuEntry { what: what.to_owned(), station, course: Some(course), groups: names(groups), ..MenuEntry::default() }
 }
 
@@ -84,7 +84,7 @@ pub fn setup() -> RestaurantSetup {
             entry("Drinks", "bar", 1, &[]),
             entry("52", "bar", 1, &["Milk"]),
             entry("56", NONE, 1, &[]),
-            entry("Combos", "", 1, &["Combo burger", "Combo drink"]),
+            entry("Combos", NONE, 1, &["Combo burger", "Combo drink"]),
         ],
         groups: vec![
             group("Doneness", 1..=1, vec![modifier("Rare", 0), modifier("Medium", 0), modifier("Well done", 0)]),

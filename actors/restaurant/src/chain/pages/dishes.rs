@@ -19,7 +19,7 @@ use web::texts::Localizer;
 use super::{DISHES, ENTRY, EditorPage, MenuQuery, MenuScope, STORES};
 use crate::chain::catalogue::MenuCatalogue;
 use crate::menu::can_be_ordered;
-use crate::setup::{ALL_ITEMS, EntryFinder, MenuEntry, ModifierGroup};
+use crate::setup::{ALL_ITEMS, EntryFinder, MenuEntry};
 
 const GROUPS_OFFERED_MAX: usize = 60;
 
@@ -68,15 +68,24 @@ pub(super) fn summary(scope: &MenuScope, entry: &MenuEntry) -> String {
     dotted(&Vec::from_iter(parts.iter().map(String::as_str)))
 }
 
-fn tile(scope: &MenuScope, item: &Item, entry: &MenuEntry, pictures: &HashMap<String, u64>) -> DishTile {
+fn tile(
+    scope: &MenuScope,
+    finder: &EntryFinder<'_>,
+    item: &Item,
+    entry: &MenuEntry,
+    pictures: &HashMap<String, u64>,
+) -> DishTile {
     let code = &item.code.0;
     let badge = |key, tone| StatusBadge { text: scope.page.tr(key), tone };
+    let has_parts = scope.content.groups_of(entry).any(|group| group.least > 0 && group.is_cooked_apart());
     let mut badges = Vec::new();
     if !entry.is_served() {
         badges.push(badge("import-field-off", StatusTone::Bad));
     } else if !can_be_ordered(item) {
         badges.push(badge("chain-receipt-only", StatusTone::Bad));
-    } else if entry.station.is_none() && scope.content.groups_of(entry).any(ModifierGroup::is_cooked_apart) {
+    } else if finder.may_be_combo(item) {
+        badges.push(badge("chain-dish-or-combo", StatusTone::Warning));
+    } else if entry.station.is_none() && has_parts {
         badges.push(badge("chain-combo", StatusTone::Info));
     } else if entry.station.is_none() {
         badges.push(badge("chain-no-ticket", StatusTone::Warning));
@@ -121,7 +130,10 @@ pub(super) async fn render(scope: &MenuScope, flash: Flash) -> HttpResult {
             Some(group) => PageLink::new(group.clone(), scope.address(ENTRY, group)),
             None => PageLink::new(page.tr("chain-all-items"), scope.address(ENTRY, ALL_ITEMS)),
         },
-        dishes: items.iter().filter_map(|item| Some(tile(scope, item, &finder.resolve(item)?, &pictures))).collect(),
+        dishes: items
+            .iter()
+            .filter_map(|item| Some(tile(scope, &finder, item, &finder.resolve(item)?, &pictures)))
+            .collect(),
     };
     let groups = items.chunk_by(|first, second| first.group == second.group).map(card).collect();
     let shown_stores =

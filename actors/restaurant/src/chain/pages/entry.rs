@@ -83,7 +83,8 @@ impl<'a> EntryEditor<'a> {
             .sort_by_key(|group| self.entry.groups.iter().position(|name| *name == group.value).unwrap_or(usize::MAX));
         groups.push(choice(NONE, page.tr("chain-no-modifiers")));
         vec![
-            self.select("station", stations.chain([choice(NONE, page.tr("chain-no-ticket"))]))
+            self.select("station", stations.chain([choice(NONE, page.tr("chain-no-station"))]))
+                .help(page.tr("chain-station-help"))
                 .heading(page.tr("chain-kitchen")),
             Field::new("new_station", page.tr("chain-new-station"), FieldKind::Text).optional(),
             self.select("course", courses),
