@@ -36,7 +36,7 @@ use sea_orm::{EntityTrait, PaginatorTrait};
 use web::ops::OpsToken;
 use web::rights::Role;
 
-use nodes::{CASHIER, Chain, MANAGER, PATIENCE, Store, computer, signed, terms};
+use nodes::{CASHIER, LicensedNodes, MANAGER, PATIENCE, Store, computer, signed, terms};
 
 const NOT_LICENSED: &str = "not_licensed";
 const ASKS_SUPERVISOR: &str = "asks_approval";
@@ -56,7 +56,7 @@ async fn rush(store: &Store, tills: u32) -> Vec<u32> {
     join_all(asked).await.into_iter().flatten().collect()
 }
 
-async fn head_office_gets(chain: &Chain, receipts: u64) {
+async fn head_office_gets(chain: &LicensedNodes, receipts: u64) {
     let count = async || receipt::Entity::find().count(&chain.hq.database().reader).await.unwrap();
     eventually("all receipts", PATIENCE, async || (count().await == receipts).then_some(())).await;
 }
@@ -64,7 +64,7 @@ async fn head_office_gets(chain: &Chain, receipts: u64) {
 #[test]
 fn two_hundred_requests_for_40_seats_give_40_leases_and_a_freed_seat_is_taken_at_once() {
     in_system(async {
-        let chain = Chain::start(Some(terms(1, 40))).await;
+        let chain = LicensedNodes::start(Some(terms(1, 40))).await;
         let store = chain.store(1, 200).await;
         let seated = rush(&store, 200).await;
         assert_eq!(seated.len(), 40);
@@ -93,7 +93,7 @@ fn two_hundred_requests_for_40_seats_give_40_leases_and_a_freed_seat_is_taken_at
 }
 
 async fn a_month_offline(after_grace: AfterGrace, stores: u32) {
-    let chain = Chain::start(Some(Licence { after_grace, ..terms(1, stores) })).await;
+    let chain = LicensedNodes::start(Some(Licence { after_grace, ..terms(1, stores) })).await;
     let mut shops = Vec::new();
     for number in 1..=stores {
         let store = chain.store(number, 1).await;
@@ -161,7 +161,7 @@ fn stores_open_shifts_for_30_days_without_the_head_office_and_day_31_follows_the
 fn clocks_set_back_400_days_and_old_files_extend_nothing() {
     in_system(async {
         let expiring = Licence { expires: "2027-03-05".parse().ok(), grace_days: 5, ..terms(2, 1) };
-        let mut chain = Chain::start(Some(expiring)).await;
+        let mut chain = LicensedNodes::start(Some(expiring)).await;
         let store = chain.store(1, 1).await;
         let till = chain.till(&store, 1).await;
         let old_file = fs::read(&till.file).unwrap();
@@ -197,7 +197,7 @@ fn clocks_set_back_400_days_and_old_files_extend_nothing() {
 #[test]
 fn a_till_keeps_its_seat_with_a_new_disk_and_a_new_computer_gets_it_once_the_old_one_is_dropped() {
     in_system(async {
-        let chain = Chain::start(Some(terms(1, 1))).await;
+        let chain = LicensedNodes::start(Some(terms(1, 1))).await;
         let store = chain.store(1, 1).await;
         let mut till = chain.till(&store, 1).await;
         let mut repaired = computer(1);
@@ -222,7 +222,7 @@ fn a_till_keeps_its_seat_with_a_new_disk_and_a_new_computer_gets_it_once_the_old
 #[test]
 fn a_licence_deleted_in_the_middle_of_a_receipt_stops_nothing_and_leads_into_grace() {
     let (folder, sale) = in_system(async {
-        let chain = Chain::start(Some(terms(1, 1))).await;
+        let chain = LicensedNodes::start(Some(terms(1, 1))).await;
         let store = chain.store(1, 1).await;
         let till = chain.till(&store, 1).await;
         till.open(MANAGER).await.unwrap();
@@ -267,7 +267,7 @@ fn a_licence_deleted_in_the_middle_of_a_receipt_stops_nothing_and_leads_into_gra
 #[test]
 fn invariant_il3_no_licence_trouble_stops_an_open_shift() {
     in_system(async {
-        let chain = Chain::start(None).await;
+        let chain = LicensedNodes::start(None).await;
         let store = chain.store(1, 1).await;
         let mut till = chain.till(&store, 1).await;
         let shifts = effort::share(5, 60);
@@ -319,7 +319,7 @@ fn invariant_il3_no_licence_trouble_stops_an_open_shift() {
 #[test]
 fn a_head_office_restored_from_yesterday_gives_no_seat_twice_and_stops_no_till() {
     in_system(async {
-        let mut chain = Chain::start(Some(terms(1, 4))).await;
+        let mut chain = LicensedNodes::start(Some(terms(1, 4))).await;
         let near = chain.store(1, 1).await;
         let far = chain.store(2, 1).await;
         let root = chain.folder.path().to_owned();
@@ -357,7 +357,7 @@ fn a_head_office_restored_from_yesterday_gives_no_seat_twice_and_stops_no_till()
 #[test]
 fn without_a_licence_two_tills_run_in_full_and_more_are_only_marked() {
     in_system(async {
-        let chain = Chain::start(None).await;
+        let chain = LicensedNodes::start(None).await;
         let store = chain.store(1, 2).await;
         let mut tills = vec![chain.till(&store, 1).await, chain.till(&store, 2).await];
         chain.hire_cashier(&tills[0]).await;
@@ -386,7 +386,7 @@ fn without_a_licence_two_tills_run_in_full_and_more_are_only_marked() {
 #[test]
 fn with_every_server_down_a_seated_till_sells_and_a_refused_one_needs_a_supervisor() {
     in_system(async {
-        let chain = Chain::start(Some(terms(1, 1))).await;
+        let chain = LicensedNodes::start(Some(terms(1, 1))).await;
         let store = chain.store(1, 2).await;
         let seated = chain.till(&store, 1).await;
         let refused = chain.till(&store, 2).await;
@@ -404,7 +404,7 @@ fn with_every_server_down_a_seated_till_sells_and_a_refused_one_needs_a_supervis
 #[test]
 fn a_till_whose_clock_was_400_days_ahead_sells_again_once_it_is_corrected() {
     in_system(async {
-        let mut chain = Chain::start(Some(terms(1, 1))).await;
+        let mut chain = LicensedNodes::start(Some(terms(1, 1))).await;
         let store = chain.store(1, 1).await;
         let right = chain.clock.clone();
         chain.clock = Clock::by_hand(right.now());
@@ -425,7 +425,7 @@ fn a_till_whose_clock_was_400_days_ahead_sells_again_once_it_is_corrected() {
 #[test]
 fn an_administrator_drops_a_dead_machine_on_the_page_and_can_then_add_a_till() {
     in_system(async {
-        let chain = Chain::start(Some(terms(1, 2))).await;
+        let chain = LicensedNodes::start(Some(terms(1, 2))).await;
         let store = chain.store(1, 1).await;
         let tills = ["S1/1", "S1/2"].map(String::from);
         let add = |existing, till| may_add_till(&store.folder, existing, TillId(till), &chain.clock);

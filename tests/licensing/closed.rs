@@ -4,12 +4,12 @@ use domain::ids::TillId;
 use messages::v1::business::{StoreRecord, TillRecord};
 use sandbox::{eventually, in_system};
 
-use super::nodes::{Chain, PATIENCE, terms};
+use super::nodes::{LicensedNodes, PATIENCE, terms};
 
 #[test]
 fn a_closed_till_and_a_closed_store_give_their_seats_back() {
     in_system(async {
-        let chain = Chain::start(Some(terms(1, 3))).await;
+        let chain = LicensedNodes::start(Some(terms(1, 3))).await;
         let store = chain.store(1, 2).await;
         let _tills = [chain.till(&store, 1).await, chain.till(&store, 2).await];
         let counts_are = async |stores: u32, tills: u32| {

@@ -12,7 +12,7 @@ use runtime::clock::Clock;
 use sandbox::{eventually, in_system};
 use serde_json::json;
 
-use super::nodes::{Chain, MANAGER, PATIENCE, terms};
+use super::nodes::{LicensedNodes, MANAGER, PATIENCE, terms};
 use super::{NOT_LICENSED, rush};
 
 fn until_new_year(serial: u64) -> Licence {
@@ -22,7 +22,7 @@ fn until_new_year(serial: u64) -> Licence {
 #[test]
 fn a_new_till_uses_a_spare_seat_while_the_head_office_is_away() {
     in_system(async {
-        let chain = Chain::start(Some(terms(1, 2))).await;
+        let chain = LicensedNodes::start(Some(terms(1, 2))).await;
         let store = chain.store(1, 1).await;
         rush(&store, 1).await;
         store.set_line(false).await;
@@ -43,7 +43,7 @@ fn a_new_till_uses_a_spare_seat_while_the_head_office_is_away() {
 fn a_wrong_date_at_a_store_or_till_neither_stops_a_till_nor_gives_a_seat() {
     for (store_days, till_days) in [(400, 0), (0, 60), (-9_000, 0)] {
         in_system(async {
-            let mut chain = Chain::start(Some(until_new_year(1))).await;
+            let mut chain = LicensedNodes::start(Some(until_new_year(1))).await;
             let now = chain.clock.now();
             chain.clock = Clock::by_hand(now + TimeDelta::days(store_days));
             let store = chain.store(1, 1).await;
@@ -60,7 +60,7 @@ fn a_wrong_date_at_a_store_or_till_neither_stops_a_till_nor_gives_a_seat() {
 #[test]
 fn a_wrong_year_at_the_head_office_closes_no_store() {
     in_system(async {
-        let mut chain = Chain::start(Some(until_new_year(1))).await;
+        let mut chain = LicensedNodes::start(Some(until_new_year(1))).await;
         let at_head_office = chain.clock.clone();
         chain.clock = Clock::by_hand(at_head_office.now());
         let store = chain.store(1, 1).await;
@@ -82,8 +82,8 @@ fn a_wrong_year_at_the_head_office_closes_no_store() {
 #[test]
 fn a_head_office_lost_without_a_backup_starts_again_with_serial_1() {
     in_system(async {
-        let mut chain = Chain::start(None).await;
-        let install = async |chain: &Chain, serial| {
+        let mut chain = LicensedNodes::start(None).await;
+        let install = async |chain: &LicensedNodes, serial| {
             let id = chain.registry().pool().await.unwrap().chain_id();
             chain.install(Licence { chain: Some(id), ..terms(serial, 1) }).await;
         };
@@ -109,7 +109,7 @@ fn a_head_office_lost_without_a_backup_starts_again_with_serial_1() {
 #[test]
 fn licence_files_that_can_be_neither_read_nor_written_stop_nothing() {
     in_system(async {
-        let chain = Chain::start(Some(terms(1, 1))).await;
+        let chain = LicensedNodes::start(Some(terms(1, 1))).await;
         let store = chain.store(1, 1).await;
         let till = chain.till(&store, 1).await;
         till.node.node.shutdown().await;
@@ -130,7 +130,7 @@ fn licence_files_that_can_be_neither_read_nor_written_stop_nothing() {
 #[test]
 fn a_module_that_was_not_bought_starts_a_grace_in_the_store_that_uses_it() {
     in_system(async {
-        let mut chain = Chain::start(Some(terms(1, 2))).await;
+        let mut chain = LicensedNodes::start(Some(terms(1, 2))).await;
         let other = chain.store(2, 1).await;
         let partners = json!({ "erp": { "format": "poslog", "to": chain.folder.path().join("out") } });
         chain.sections = ConfigSections::default().with(serde_json::from_value::<ExchangeSettings>(partners).unwrap());

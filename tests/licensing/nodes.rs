@@ -66,7 +66,7 @@ async fn set_line(line: &ActorRef<SetLine>, link: &ActorRef<Status>, up: bool) {
     eventually("the line", PATIENCE, async || (link.ask(Status).await.ok()?.connected == up).then_some(())).await;
 }
 
-pub(super) struct Chain {
+pub(super) struct LicensedNodes {
     /// Nodes keep the clock that they were started with.
     pub(super) clock: Clock,
     pub(super) hq: HqNode,
@@ -76,14 +76,14 @@ pub(super) struct Chain {
     hub: MemoryHub,
 }
 
-impl Chain {
-    pub(super) async fn start(licence: Option<Licence>) -> Chain {
+impl LicensedNodes {
+    pub(super) async fn start(licence: Option<Licence>) -> LicensedNodes {
         let clock = Clock::by_hand(DateTime::parse_from_rfc3339("2027-03-01T09:00:00Z").unwrap());
         let folder = tempfile::tempdir().unwrap();
         let hub = MemoryHub::new();
         let hq = HqNode::start_at(HqSettings::in_process(folder.path().join("hq")), clock.clone()).await.unwrap();
         hub.up("hq", hq.acceptor());
-        let chain = Chain { clock, hq, folder, sections: ConfigSections::default(), hub };
+        let chain = LicensedNodes { clock, hq, folder, sections: ConfigSections::default(), hub };
         if let Some(licence) = licence {
             chain.install(licence).await;
         }

@@ -12,7 +12,7 @@ use std::time::Instant;
 use domain::money::Money;
 use messages::v1::accounts::{Authorisation, DeclineCode, Declined, Identification, IdentifyCustomer};
 
-use crate::points::chain::{Chain, Purchase, TIMEOUT};
+use crate::points::chain::{PointsLedgers, Purchase, TIMEOUT};
 
 /// A store whose line is cut stays so for this many purchases of the chain.
 const CUT_FOR: u64 = 60;
@@ -50,7 +50,7 @@ impl Random {
 async fn replay(data: &Data, seed: u64) {
     let stores: std::collections::BTreeSet<String> = data.purchases.iter().map(|p| p.store.clone()).collect();
     let names: Vec<String> = stores.iter().cloned().collect();
-    let mut chain = Chain::start(stores.into_iter()).await;
+    let mut chain = PointsLedgers::start(stores.into_iter()).await;
     chain.enrolled().await;
     chain.open(&data.opening).await;
     let mut random = Random(seed | 1);
@@ -119,7 +119,7 @@ fn in_system(work: impl Future<Output = ()>) {
 fn a_till_that_comes_second_is_refused_only_after_the_root_was_asked() {
     in_system(async {
         const STORE: &str = "s1";
-        let mut chain = Chain::start([STORE.to_owned()].into_iter()).await;
+        let mut chain = PointsLedgers::start([STORE.to_owned()].into_iter()).await;
         chain.enrolled().await;
         let opening: BTreeMap<String, i64> = (1..=3).map(|n| (format!("c{n}"), 25_000)).collect();
         chain.open(&opening).await;
@@ -148,7 +148,7 @@ fn a_till_that_comes_second_is_refused_only_after_the_root_was_asked() {
 #[test]
 fn the_first_customers_of_a_store_that_has_just_started_are_all_looked_up_at_the_root() {
     in_system(async {
-        let chain = Chain::start((1..=20).map(|store| format!("s{store}"))).await;
+        let chain = PointsLedgers::start((1..=20).map(|store| format!("s{store}"))).await;
         chain.root.opens_within(TIMEOUT).await;
         let tills = chain.shops.values().flat_map(|shop| [shop; 4]).map(|shop| async {
             shop.root_client.handle.opens_within(TIMEOUT).await;

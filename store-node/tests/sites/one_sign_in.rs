@@ -10,15 +10,15 @@ const TOKEN: &str = "the-token-of-store-one";
 /// Twenty zero bytes in Base32.
 const APP_KEY: &str = "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
 
-struct Chain {
+struct TwoSites {
     office: Machine,
     store: Machine,
     at_office: Browser,
     at_store: Browser,
 }
 
-impl Chain {
-    fn start(office_settings: &str, server_settings: &str) -> Chain {
+impl TwoSites {
+    fn start(office_settings: &str, server_settings: &str) -> TwoSites {
         let office_port = free_port();
         let store_port = free_port();
         let stores = format!("stores = [{{ store = \"S1\", token = \"{TOKEN}\" }}]");
@@ -32,7 +32,7 @@ impl Chain {
         store.start("serves its pages");
         eventually("the link", || store.said().contains("linked to the node above").then_some(()));
         let at = |port| Browser::at(&format!("http://127.0.0.1:{port}"));
-        Chain { office, store, at_office: at(office_port), at_store: at(store_port) }
+        TwoSites { office, store, at_office: at(office_port), at_store: at(store_port) }
     }
 
     /// Whether any file of the store's machine holds `text`.
@@ -44,7 +44,7 @@ impl Chain {
 #[test]
 #[ignore = "needs curl"]
 fn people_sign_in_at_their_own_stores_also_without_a_line() {
-    let mut chain = Chain::start("", &format!("admin_password = \"{STORE_PASSWORD}\""));
+    let mut chain = TwoSites::start("", &format!("admin_password = \"{STORE_PASSWORD}\""));
     let at_store = chain.at_store.clone();
     let admin = chain.at_office.sign_in("admin", PASSWORD).unwrap();
     let nina_password = admin.add_user("nina-of-one", "hq_admin", "S1");
@@ -85,7 +85,7 @@ fn people_sign_in_at_their_own_stores_also_without_a_line() {
 #[test]
 #[ignore = "needs curl"]
 fn a_change_at_the_head_office_ends_the_sessions_at_the_store() {
-    let chain = Chain::start("", "own_admin = false");
+    let chain = TwoSites::start("", "own_admin = false");
     assert!(!chain.store.said().contains("password"), "{}", chain.store.said());
     let admin = chain.at_office.sign_in("admin", PASSWORD).unwrap();
     let passwords = ["disabled", "removed", "moved", "renewed", "kept"]
@@ -115,7 +115,7 @@ fn a_change_at_the_head_office_ends_the_sessions_at_the_store() {
 #[test]
 #[ignore = "needs curl"]
 fn a_chain_can_keep_its_own_staff_away_from_the_stores() {
-    let chain = Chain::start("[access]\nusers_at_stores = \"bound\"\n", "own_admin = false");
+    let chain = TwoSites::start("[access]\nusers_at_stores = \"bound\"\n", "own_admin = false");
     let password = chain.at_office.sign_in("admin", PASSWORD).unwrap().add_user("nina", "store_admin", "S1");
     assert!(chain.at_store.sign_in("nina", &password).is_some());
     assert!(chain.at_store.sign_in("admin", PASSWORD).is_none());

@@ -16,12 +16,12 @@ use super::marks::claim;
 use super::*;
 
 /// The head office as store S1 reaches it, while there is a line.
-struct Office {
+struct HqLine {
     answers: RequestRouter,
     line: AtomicBool,
 }
 
-impl Upstream for Office {
+impl Upstream for HqLine {
     fn ask(&self, type_id: u32, body: Vec<u8>) -> BoxFuture<'_, Result<Vec<u8>, RequestError>> {
         Box::pin(async move {
             if !self.line.load(Ordering::Relaxed) {
@@ -33,21 +33,21 @@ impl Upstream for Office {
     }
 }
 
-struct Chain {
-    store: Shop,
-    hq: Shop,
-    office: Arc<Office>,
+struct AskingStore {
+    store: TradeBooks,
+    hq: TradeBooks,
+    office: Arc<HqLine>,
     answers: RequestRouter,
 }
 
-impl Chain {
-    async fn open() -> Chain {
-        let store = Shop::open().await;
-        let hq = Shop::open().await;
+impl AskingStore {
+    async fn open() -> AskingStore {
+        let store = TradeBooks::open().await;
+        let hq = TradeBooks::open().await;
         let answers = TradeAnswers::new(hq.database.clone(), Clock::system()).into_router();
-        let office = Arc::new(Office { answers, line: AtomicBool::new(true) });
+        let office = Arc::new(HqLine { answers, line: AtomicBool::new(true) });
         let answers = TradeAnswers::new(store.database.clone(), Clock::system()).asks(office.clone()).into_router();
-        Chain { store, hq, office, answers }
+        AskingStore { store, hq, office, answers }
     }
 
     async fn ask(&self, type_id: u32, body: Vec<u8>) -> Result<FoundReceipt, RequestError> {
@@ -80,7 +80,7 @@ fn code(number: u32) -> SaleBy {
 
 #[tokio::test]
 async fn a_store_finds_its_own_sales_in_every_way_without_a_line() {
-    let chain = Chain::open().await;
+    let chain = AskingStore::open().await;
     chain.line(false);
     let sold = sold_at("S1", 8);
     chain.store.receipts(std::slice::from_ref(&sold)).await;
@@ -97,7 +97,7 @@ async fn a_store_finds_its_own_sales_in_every_way_without_a_line() {
 
 #[tokio::test]
 async fn a_store_asks_the_head_office_for_what_it_does_not_know() {
-    let chain = Chain::open().await;
+    let chain = AskingStore::open().await;
     let sold = sold_at("S2", 8);
     let elsewhere = back(&sold, 5);
     chain.hq.receipts(&[sold.clone(), elsewhere.clone()]).await;
@@ -117,7 +117,7 @@ async fn a_store_asks_the_head_office_for_what_it_does_not_know() {
 
 #[tokio::test]
 async fn what_came_back_in_another_store_counts_for_a_sale_that_is_known_here() {
-    let chain = Chain::open().await;
+    let chain = AskingStore::open().await;
     let sold = sold_at("S1", 8);
     chain.store.receipts(std::slice::from_ref(&sold)).await;
     let mut elsewhere = back(&sold, 5);
@@ -130,7 +130,7 @@ async fn what_came_back_in_another_store_counts_for_a_sale_that_is_known_here() 
 
 #[tokio::test]
 async fn a_marked_unit_is_claimed_in_the_whole_chain() {
-    let chain = Chain::open().await;
+    let chain = AskingStore::open().await;
     let mine = sold_at("S1", 1);
     let other = sold_at("S2", 2);
     assert_eq!(claim(&chain.office.answers, "S2", &other, false).await, MarkClaimed::Yes);
@@ -144,7 +144,7 @@ async fn a_marked_unit_is_claimed_in_the_whole_chain() {
 
 #[tokio::test]
 async fn a_unit_that_came_back_in_another_store_is_free_where_it_was_sold() {
-    let chain = Chain::open().await;
+    let chain = AskingStore::open().await;
     let mut sold = sold_at("S1", 1);
     sold.lines[0].mark = Some(super::marks::UNIT.to_owned());
     let mut elsewhere = back(&sold, 5);
@@ -166,7 +166,7 @@ async fn a_unit_that_came_back_in_another_store_is_free_where_it_was_sold() {
 
 #[tokio::test]
 async fn a_shift_that_opens_after_midnight_joins_the_day_of_the_others() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let ask = async |till: &str, when: &str| {
         let answers = TradeAnswers::new(shop.database.clone(), Clock::by_hand(at(when))).into_router();
         // The till's own clock is a year ahead.

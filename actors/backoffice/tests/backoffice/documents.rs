@@ -19,7 +19,7 @@ fn approved(right: &str, reason: &str) -> ApprovedAction {
 
 #[tokio::test]
 async fn cancelled_receipts_and_returns_with_who_allowed_them() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let sold = sale("S1", 1, "2026-11-25T09:15:00+03:00", TenderKind::Cash, &[("10", "2", "10.00", "10")]);
     let mut given_up = sale("S1", 2, "2026-11-25T09:20:00+03:00", TenderKind::Cash, &[("20", "1", "7", "22")]);
     given_up.approvals = vec![approved("discount", "a friend"), approved("cancel_receipt", "the customer left")];
@@ -56,7 +56,7 @@ async fn cancelled_receipts_and_returns_with_who_allowed_them() {
 
 #[tokio::test]
 async fn the_audit_by_kind() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let noted = |kind, when: &str, subject: &str| AuditNoted {
         store: StoreId::new("S1").unwrap(),
         till: TillId(1),
@@ -129,7 +129,7 @@ fn the_audit_knows_all_kinds() {
 
 #[tokio::test]
 async fn cash_and_shifts() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let sold = sale("S1", 1, "2026-11-25T09:15:00+03:00", TenderKind::Cash, &[("10", "2", "10.00", "10")]);
     let moved = |kind, when: &str, amount: &str, reason: &str| {
         Document::CashMoved(CashMoved {
@@ -186,7 +186,7 @@ async fn cash_and_shifts() {
 
 #[tokio::test]
 async fn a_vat_rate_that_a_device_lacks_is_an_incident() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let noted = Document::AuditNoted(Box::new(AuditNoted {
         store: StoreId::new("S1").unwrap(),
         till: TillId(1),

@@ -36,7 +36,7 @@ mod sales;
 mod shifts;
 mod voids;
 
-struct Shop {
+struct TradeBooks {
     database: Database,
     location: Location,
     _folder: tempfile::TempDir,
@@ -152,12 +152,12 @@ fn back(sale: &Receipt, sequence: u64) -> Receipt {
     receipt
 }
 
-impl Shop {
-    async fn open() -> Shop {
+impl TradeBooks {
+    async fn open() -> TradeBooks {
         let folder = tempfile::tempdir().unwrap();
         let location = scratch::location(folder.path(), "hq.sqlite").await;
         let database = Database::open::<ServerMigrator>(&location).await.unwrap();
-        Shop { database, location, _folder: folder, sequence: AtomicU64::new(0) }
+        TradeBooks { database, location, _folder: folder, sequence: AtomicU64::new(0) }
     }
 
     fn received(&self, store: &str, document: &Document) -> ReceivedDocument {
@@ -234,7 +234,7 @@ fn parked(outcome: &ApplyOutcome) -> &str {
 
 #[tokio::test]
 async fn invariant_bo1_a_receipt_is_applied_once() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let trade = trade();
     assert_eq!(shop.receipts(&trade).await, vec![ApplyOutcome::Applied; 4]);
     assert_eq!(shop.receipts(&trade).await, vec![ApplyOutcome::Duplicate; 4]);
@@ -257,7 +257,7 @@ async fn invariant_bo1_a_receipt_is_applied_once() {
 
 #[tokio::test]
 async fn invariant_bo3_what_does_not_add_up_is_parked_and_changes_nothing() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let good = sale("S1", 1, "2026-11-25T09:15:00+03:00", TenderKind::Cash, &[("10", "2", "89.90", "10")]);
     shop.receipts(std::slice::from_ref(&good)).await;
     let next =
@@ -319,7 +319,7 @@ async fn invariant_bo3_what_does_not_add_up_is_parked_and_changes_nothing() {
 
 #[tokio::test]
 async fn sums_of_a_month_whose_receipts_were_put_away_stay() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     shop.receipts(&trade()).await;
     shop.database.writer.execute_unprepared("DELETE FROM receipt").await.unwrap();
     let rebuilt = rebuild::rebuild(&shop.database, true, rebuild::RebuildScope::MonthsWithReceipts).await.unwrap();
@@ -330,7 +330,7 @@ async fn sums_of_a_month_whose_receipts_were_put_away_stay() {
 
 #[tokio::test]
 async fn invariant_bo2_rebuild_finds_a_corrupted_sum_and_mends_it() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     shop.receipts(&trade()).await;
     let clean = rebuild::rebuild(&shop.database, false, rebuild::RebuildScope::Everything).await.unwrap();
     assert_eq!((clean.receipts, clean.stores, clean.differences), (4, 2, 0), "{:?}", clean.told);

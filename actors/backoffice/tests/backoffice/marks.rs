@@ -34,7 +34,7 @@ fn taken(receipt: &Receipt) -> MarkClaimed {
 
 #[tokio::test]
 async fn a_unit_is_held_by_one_receipt_and_free_when_that_ends_without_it() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let clock = Clock::by_hand(at("2026-11-25T09:00:00+03:00"));
     let answers = TradeAnswers::new(shop.database.clone(), clock.clone()).into_router();
     let first = marked(1, 1, "2026-11-25T09:15:00+03:00", &[UNIT]);
@@ -60,7 +60,7 @@ async fn a_unit_is_held_by_one_receipt_and_free_when_that_ends_without_it() {
 
 #[tokio::test]
 async fn a_unit_is_sold_comes_back_and_is_sold_again() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let answers = TradeAnswers::new(shop.database.clone(), Clock::system()).into_router();
     let first = marked(1, 1, "2026-11-25T09:15:00+03:00", &[UNIT]);
     let second = marked(2, 1, "2026-11-25T12:00:00+03:00", &[UNIT]);
@@ -82,7 +82,7 @@ async fn a_unit_is_sold_comes_back_and_is_sold_again() {
 
 #[tokio::test]
 async fn a_unit_that_two_tills_sold_is_kept_and_becomes_an_incident() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let late = marked(2, 1, "2026-11-25T09:20:00+03:00", &["other", UNIT]);
     let early = marked(1, 5, "2026-11-25T09:15:00+03:00", &[UNIT]);
     shop.receipts(std::slice::from_ref(&late)).await;

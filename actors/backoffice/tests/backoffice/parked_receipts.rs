@@ -27,7 +27,7 @@ fn recall(parked: &ReceiptParked, till: u32, by_sequence: u64) -> ParkedRecalled
     }
 }
 
-impl Shop {
+impl TradeBooks {
     async fn park(&self, parked: &ReceiptParked) -> Vec<ApplyOutcome> {
         self.apply(&[self.received("S1", &Document::ReceiptParked(Box::new(parked.clone())))]).await
     }
@@ -43,7 +43,7 @@ struct Tills {
 }
 
 impl Tills {
-    fn of(shop: &Shop) -> Tills {
+    fn of(shop: &TradeBooks) -> Tills {
         let clock = Clock::by_hand(at("2026-11-25T09:20:00+03:00"));
         Tills { answers: TradeAnswers::new(shop.database.clone(), clock.clone()).into_router(), clock }
     }
@@ -64,7 +64,7 @@ impl Tills {
 
 #[tokio::test]
 async fn a_parked_receipt_spends_its_number_and_changes_no_total() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let parked = aside(1, "the lady with the dog");
     assert_eq!(shop.park(&parked).await, [ApplyOutcome::Applied]);
     assert_eq!(shop.park(&parked).await, [ApplyOutcome::Duplicate]);
@@ -94,7 +94,7 @@ async fn a_parked_receipt_spends_its_number_and_changes_no_total() {
 
 #[tokio::test]
 async fn one_till_takes_a_parked_receipt_until_it_is_taken_up_or_the_till_is_silent() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let tills = Tills::of(&shop);
     let parked = aside(1, "the lady with the dog");
     shop.park(&parked).await;
@@ -124,7 +124,7 @@ async fn one_till_takes_a_parked_receipt_until_it_is_taken_up_or_the_till_is_sil
 
 #[tokio::test]
 async fn a_receipt_that_was_taken_up_twice_is_an_incident_and_a_recall_may_come_first() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let tills = Tills::of(&shop);
     let parked = aside(1, "");
     let first = recall(&parked, 2, 7);
@@ -141,7 +141,7 @@ async fn a_receipt_that_was_taken_up_twice_is_an_incident_and_a_recall_may_come_
 
 #[tokio::test]
 async fn a_till_of_an_earlier_release_cannot_take_what_it_would_sell_wrongly() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let tills = Tills::of(&shop);
     let plain = aside(1, "plain");
     let mut by_the_pound = aside(2, "by the pound");

@@ -84,7 +84,7 @@ fn sales() -> Vec<Receipt> {
 
 #[tokio::test]
 async fn a_shift_that_is_as_its_receipts_is_ok() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let sales = sales();
     let mut given_up = sale("S1", 5, "2026-11-25T09:20:00+03:00", TenderKind::Cash, &[("20", "1", "7", "22")]);
     given_up.tenders = Vec::new();
@@ -106,7 +106,7 @@ async fn a_shift_that_is_as_its_receipts_is_ok() {
 
 #[tokio::test]
 async fn what_is_missing_or_differs_is_named() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let sales = sales();
     let closed = closing("S1", 1, 1, "2026-11-25T22:00:00+03:00", &sales);
     let without: Vec<Receipt> = sales.iter().filter(|sale| sale.sequence != 2).cloned().collect();

@@ -7,7 +7,7 @@ use super::*;
 
 #[tokio::test]
 async fn a_store_relays_what_it_applied_and_answers_for_receipts() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let batch: Vec<ReceivedDocument> = trade()
         .into_iter()
         .filter(|receipt| receipt.store.as_str() == "S1")

@@ -7,7 +7,7 @@ use super::*;
 
 #[tokio::test]
 async fn invariant_bo4_more_returned_than_sold_is_kept_and_becomes_an_incident() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let sold = sale("S1", 1, "2026-11-25T09:15:00+03:00", TenderKind::Cash, &[("10", "2", "10.00", "10")]);
     let first = back(&sold, 2);
     let mut second = back(&sold, 1);
@@ -24,7 +24,7 @@ async fn invariant_bo4_more_returned_than_sold_is_kept_and_becomes_an_incident()
 
 #[tokio::test]
 async fn a_return_that_arrives_before_its_sale_is_compared_when_the_sale_comes() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let sold = sale("S1", 1, "2026-11-25T09:15:00+03:00", TenderKind::Cash, &[("10", "2", "10.00", "10")]);
     let mut early = back(&sold, 1);
     early.store = StoreId::new("S2").unwrap();
@@ -56,14 +56,14 @@ fn fiscal(number: u32, quantities: &[(&str, &str)]) -> (Receipt, Receipt) {
     (sold, returned)
 }
 
-async fn lines_back(shop: &Shop, sale: &Receipt) -> Vec<(u32, String)> {
+async fn lines_back(shop: &TradeBooks, sale: &Receipt) -> Vec<(u32, String)> {
     let found = find(&shop.database.reader, sale.uid.0).await.unwrap();
     found.returned.iter().map(|line| (line.line, line.quantity.to_string())).collect()
 }
 
 #[tokio::test]
 async fn a_return_by_a_fiscal_document_counts_whichever_comes_first() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let (sold, returned) = fiscal(1, &[("10", "2.5"), ("20", "1")]);
     shop.receipts(std::slice::from_ref(&sold)).await;
     assert_eq!(shop.receipts(std::slice::from_ref(&returned)).await, [ApplyOutcome::Applied]);
@@ -85,7 +85,7 @@ async fn a_return_by_a_fiscal_document_counts_whichever_comes_first() {
 
 #[tokio::test]
 async fn too_much_by_a_fiscal_document_is_an_incident() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let (sold, returned) = fiscal(1, &[("10", "3"), ("77", "1")]);
     let by_receipt = {
         let mut one = back(&sold, 9);
@@ -109,7 +109,7 @@ async fn too_much_by_a_fiscal_document_is_an_incident() {
 
 #[tokio::test]
 async fn an_incident_is_told_once_and_only_of_the_line_that_came_back() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let lines = [("10", "1", "10.00", "10"), ("20", "1", "5.00", "22")];
     let sold = sale("S1", 1, "2026-11-25T09:15:00+03:00", TenderKind::Cash, &lines);
     let part = |sequence, line: usize| {
@@ -128,7 +128,7 @@ async fn an_incident_is_told_once_and_only_of_the_line_that_came_back() {
 
 #[tokio::test]
 async fn a_repriced_refund_may_exceed_its_line_but_all_refunds_together_not_their_sale() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let lines = [("10", "1", "10.00", "10"), ("20", "1", "5.00", "10")];
     let mut sold = sale("S1", 1, "2026-11-25T09:15:00+03:00", TenderKind::Cash, &lines);
     sold.promotions = Some(Box::default());

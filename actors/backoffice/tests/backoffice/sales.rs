@@ -8,7 +8,7 @@ use super::*;
 
 #[tokio::test]
 async fn sales_by_everything() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     shop.receipts(&trade()).await;
     shop.report(
         "day",
@@ -88,7 +88,7 @@ async fn sales_by_everything() {
 
 #[tokio::test]
 async fn a_report_takes_days_and_a_store_and_refuses_what_it_does_not_know() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     shop.receipts(&trade()).await;
     let run = async |by: &str, from: &str, to: &str, store: Option<&str>| {
         let arguments = ReportArguments {
@@ -120,7 +120,7 @@ async fn a_report_takes_days_and_a_store_and_refuses_what_it_does_not_know() {
 
 #[tokio::test]
 async fn each_store_shows_the_day_that_runs_there() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let opened = |store: &str, day: &str, when: &str| {
         let opened = ShiftOpened {
             store: StoreId::new(store).unwrap(),
@@ -161,7 +161,7 @@ async fn each_store_shows_the_day_that_runs_there() {
 
 #[tokio::test]
 async fn receipts_that_a_store_keeps_no_longer_leave_their_sums() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     shop.receipts(&trade()).await;
     let before = shop.csv("sales", &[]).await;
     let first = at("2026-11-25T00:00:00+03:00").date_naive();

@@ -9,7 +9,7 @@ use super::*;
 
 #[tokio::test]
 async fn shifts_cash_and_cancelled_receipts() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let store = StoreId::new("S1").unwrap();
     let till = TillId(1);
     let operator = OperatorNumber("7".to_owned());

@@ -15,7 +15,7 @@ fn with_void(store: &str, sequence: u64, operator: &str, price: &str) -> Receipt
 
 #[tokio::test]
 async fn voided_lines_are_listed_once_and_summed_by_cashier() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let mut first = with_void("S1", 1, "7", "10");
     first.reductions = vec![QuantityReduction { line: 1, quantity: "4".parse().unwrap(), amount: money("40") }];
     let requester = first.operator.clone();
@@ -45,12 +45,12 @@ async fn voided_lines_are_listed_once_and_summed_by_cashier() {
 
 #[tokio::test]
 async fn an_upgrade_finds_the_voids_of_stored_receipts() {
-    let shop = Shop::open().await;
+    let shop = TradeBooks::open().await;
     let old: Vec<Receipt> = (1..=201).map(|sequence| with_void("S1", sequence, "7", "1")).collect();
     shop.receipts(&old).await;
     let downgrade = "DROP TABLE voided_line; DROP TABLE void_backlog; DELETE FROM seaql_migrations WHERE version = 'm20261225_voids'";
     shop.database.writer.execute_unprepared(downgrade).await.unwrap();
-    let shop = Shop { database: Database::open::<ServerMigrator>(&shop.location).await.unwrap(), ..shop };
+    let shop = TradeBooks { database: Database::open::<ServerMigrator>(&shop.location).await.unwrap(), ..shop };
     shop.receipts(&[with_void("S1", 202, "7", "1")]).await;
     backoffice::voids::read_backlog(&shop.database).await.unwrap();
     assert_eq!(shop.csv("voids_by_cashier", &[]).await, "operator,operator_name,lines,amount\n7,,202,202.00\n");

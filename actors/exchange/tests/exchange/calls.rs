@@ -10,14 +10,14 @@ use tokio::net::TcpListener;
 use tokio_rustls::TlsAcceptor;
 
 use crate::imports::{price_list, prices};
-use crate::office::{Office, keys, keys_of};
+use crate::office::{ExchangeRig, keys, keys_of};
 use crate::trade;
 
-async fn calling(direction: &str, scheme: &str, mut settings: Value) -> (Office, TcpListener) {
+async fn calling(direction: &str, scheme: &str, mut settings: Value) -> (ExchangeRig, TcpListener) {
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
     settings[direction] = json!(format!("{scheme}://{}/erp?key=hidden", listener.local_addr().expect("an address")));
     settings["format"] = json!("json");
-    let office = Office::new(settings).await;
+    let office = ExchangeRig::new(settings).await;
     office.record(&trade::documents()).await;
     (office, listener)
 }

@@ -12,13 +12,13 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 use uuid::Uuid;
 
-use crate::office::{Office, collect, keys_of};
+use crate::office::{ExchangeRig, collect, keys_of};
 use crate::trade::{self, DAY};
 
-pub(crate) async fn with_folder(mut settings: Value) -> (Office, TempDir) {
+pub(crate) async fn with_folder(mut settings: Value) -> (ExchangeRig, TempDir) {
     let folder = TempDir::new().expect("a folder");
     settings["to"] = json!(folder.path());
-    (Office::new(settings).await, folder)
+    (ExchangeRig::new(settings).await, folder)
 }
 
 /// The first till's shift, repeated on each of `count` days.
@@ -146,7 +146,7 @@ async fn after_a_crash_the_staging_folder_tells_whether_the_file_was_delivered()
 
 #[actix::test]
 async fn a_long_history_is_pulled_in_order_and_again_across_restarts() {
-    let office = Office::new(json!({"format": "frontol", "user": "erp", "password": "secret"})).await;
+    let office = ExchangeRig::new(json!({"format": "frontol", "user": "erp", "password": "secret"})).await;
     let days = days(70);
     office.record(&days.concat()).await;
     let pull = async || {
@@ -193,7 +193,7 @@ async fn a_partner_gets_only_its_stores_since_its_day_and_no_imported_receipts()
 
 #[actix::test]
 async fn two_processes_that_cut_at_once_make_one_batch_whose_returns_know_earlier_sales() {
-    let office = Office::new(json!({"format": "json", "user": "erp", "password": "secret"})).await;
+    let office = ExchangeRig::new(json!({"format": "json", "user": "erp", "password": "secret"})).await;
     let other = office.reopen().await;
     let all = trade::documents();
     office.record(&all[..2]).await;

@@ -11,7 +11,7 @@ use encoding_rs::WINDOWS_1251;
 use messages::v1::exchange::ImportRecord;
 use serde_json::json;
 
-use crate::office::{self, Office};
+use crate::office::{self, ExchangeRig};
 use crate::trade::{self, Sums, minor};
 
 /// The transactions of a report, padded so that fields count from 1.
@@ -74,7 +74,7 @@ fn options_set_the_decimal_mark_and_the_partners_codes() {
 #[actix::test]
 async fn transaction_numbers_are_unique_and_the_same_however_the_day_is_cut() {
     let out = tempfile::tempdir().expect("a folder");
-    let office = Office::new(json!({"format": "frontol", "to": out.path()})).await;
+    let office = ExchangeRig::new(json!({"format": "frontol", "to": out.path()})).await;
     for documents in trade::documents().chunks(7) {
         office.record(documents).await;
         office.partner.send().await.expect("sent");
@@ -217,7 +217,7 @@ pub(crate) fn assert_oddities(found: &[(u64, String)], expected: &[(u64, &str)])
 async fn a_load_file_waits_for_its_flag_and_is_marked_in_place() {
     let folder = tempfile::tempdir().expect("a folder");
     let office =
-        Office::new(json!({"format": "frontol", "from": folder.path(), "options": {"dialect": "lsfusion"}})).await;
+        ExchangeRig::new(json!({"format": "frontol", "from": folder.path(), "options": {"dialect": "lsfusion"}})).await;
     let [goods, flag] = ["goods.txt", "goods-flag.txt"].map(|name| folder.path().join(name));
     for (before, price) in ["10", "12", "10"].into_iter().enumerate() {
         let file = |mark: &str| format!("##@@&&\r\n{mark}\r\n$$$ADDQUANTITY\r\n1;;Tea #1;;{price};\r\n");
@@ -241,7 +241,8 @@ async fn requests_are_answered_in_one_file_that_is_replaced_only_once_taken() {
     let path = folder.path();
     let options = json!({"report_file": "report.txt", "request_flag": "report.flg"});
     let office =
-        Office::new(json!({"format": "frontol", "from": path, "to": path, "every_s": 0, "options": options})).await;
+        ExchangeRig::new(json!({"format": "frontol", "from": path, "to": path, "every_s": 0, "options": options}))
+            .await;
     office.record(&trade::documents()).await;
     let [request, report] = ["report.flg", "report.txt"].map(|name| path.join(name));
     let round = async || {

@@ -9,26 +9,26 @@ use sea_orm::ConnectionTrait;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::office::{self, Office};
+use crate::office::{self, ExchangeRig};
 use crate::trade;
 
 pub(crate) fn price_list(price: &str) -> String {
     json!({"items": [{"code": "1001", "price": price}]}).to_string()
 }
 
-pub(crate) fn prices(office: &Office) -> Vec<String> {
+pub(crate) fn prices(office: &ExchangeRig) -> Vec<String> {
     let price = |record| if let ImportRecord::Item(item) = record { Some(item.price?.to_string()) } else { None };
     office.imported().into_iter().filter_map(price).collect()
 }
 
-async fn watching(mut settings: Value) -> (Office, TempDir) {
+async fn watching(mut settings: Value) -> (ExchangeRig, TempDir) {
     let folder = TempDir::new().expect("a folder");
     (settings["format"], settings["from"], settings["to"]) =
         (json!("json"), json!(folder.path()), json!(folder.path()));
-    (Office::new(settings).await, folder)
+    (ExchangeRig::new(settings).await, folder)
 }
 
-async fn states(office: &Office) -> Vec<ExchangeState> {
+async fn states(office: &ExchangeRig) -> Vec<ExchangeState> {
     office.partner.journal(None, 1_000).await.expect("a journal").iter().rev().map(|entry| entry.state).collect()
 }
 
@@ -99,7 +99,7 @@ async fn our_own_exports_in_a_shared_folder_are_left_alone() {
 
 #[actix::test]
 async fn the_journal_drops_old_entries_but_no_unconfirmed_batch() {
-    let office = Office::new(json!({"format": "json", "user": "erp", "password": "secret"})).await;
+    let office = ExchangeRig::new(json!({"format": "json", "user": "erp", "password": "secret"})).await;
     office.record(&trade::documents()[..2]).await;
     let next = async || office.partner.next_batch("sales").await.expect("pulled").expect("a batch").id;
     let unconfirmed = next().await;

@@ -121,7 +121,7 @@ impl FileIntake for Port {
     }
 }
 
-pub(crate) struct Office {
+pub(crate) struct ExchangeRig {
     /// Named "erp".
     pub(crate) partner: Partner,
     pub(crate) exchange: Exchange,
@@ -131,23 +131,23 @@ pub(crate) struct Office {
     folder: Arc<TempDir>,
 }
 
-impl Office {
-    pub(crate) async fn new(mut settings: Value) -> Office {
+impl ExchangeRig {
+    pub(crate) async fn new(mut settings: Value) -> ExchangeRig {
         settings.as_object_mut().expect("a table").entry("settle_ms").or_insert(json!(0));
-        Office::open(settings, Arc::new(TempDir::new().expect("a folder")), Arc::default()).await
+        ExchangeRig::open(settings, Arc::new(TempDir::new().expect("a folder")), Arc::default()).await
     }
 
     /// Another process on the same data.
-    pub(crate) async fn reopen(&self) -> Office {
-        Office::open(self.settings.clone(), self.folder.clone(), self.port.clone()).await
+    pub(crate) async fn reopen(&self) -> ExchangeRig {
+        ExchangeRig::open(self.settings.clone(), self.folder.clone(), self.port.clone()).await
     }
 
-    async fn open(settings: Value, folder: Arc<TempDir>, port: Arc<Port>) -> Office {
+    async fn open(settings: Value, folder: Arc<TempDir>, port: Arc<Port>) -> ExchangeRig {
         let database = scratch::open(folder.path(), "hq.sqlite").await;
         let all = serde_json::from_value(json!({ "erp": settings })).expect("valid settings");
         let intake: Arc<dyn FileIntake> = port.clone();
         let exchange = Exchange::new(&all, &database, folder.path(), &Clock::by_hand(noon()), &intake).expect("opened");
-        Office { partner: exchange.partners()[0].clone(), exchange, database, port, settings, folder }
+        ExchangeRig { partner: exchange.partners()[0].clone(), exchange, database, port, settings, folder }
     }
 
     pub(crate) async fn record(&self, documents: &[Document]) {

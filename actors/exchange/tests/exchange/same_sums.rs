@@ -7,7 +7,7 @@ use messages::v1::document::Document;
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use serde_json::json;
 
-use crate::office::Office;
+use crate::office::ExchangeRig;
 use crate::trade::{self, DAY, Sums};
 use crate::{commerceml, frontol, mapped, poslog, set_retail, transit};
 
@@ -17,7 +17,7 @@ fn sorted(mut sums: Vec<Sums>) -> Vec<Sums> {
 }
 
 /// A file for each stream, the receipts first.
-async fn export(office: &Office) -> Vec<Vec<u8>> {
+async fn export(office: &ExchangeRig) -> Vec<Vec<u8>> {
     let mut files = Vec::new();
     for stream in office.partner.format.streams() {
         let batch = office.partner.period(&ExportPeriod::days(DAY, DAY), stream).await.expect("the day's documents");
@@ -26,8 +26,9 @@ async fn export(office: &Office) -> Vec<Vec<u8>> {
     files
 }
 
-async fn office_with(format: &str, documents: &[Document]) -> Office {
-    let office = Office::new(json!({ "format": format, "user": "erp", "password": "the password of the ERP" })).await;
+async fn office_with(format: &str, documents: &[Document]) -> ExchangeRig {
+    let office =
+        ExchangeRig::new(json!({ "format": format, "user": "erp", "password": "the password of the ERP" })).await;
     office.record(documents).await;
     office
 }

@@ -12,16 +12,16 @@ use sea_orm::DbBackend;
 use serde_json::json;
 
 use crate::delivery::with_folder;
-use crate::office::{Office, collect, keys_of, noon};
+use crate::office::{ExchangeRig, collect, keys_of, noon};
 use crate::trade::{self, DAY};
 
-async fn start(office: &Office) -> Node {
+async fn start(office: &ExchangeRig) -> Node {
     let mut tree = Tree::new("hq");
     exchange::tree::add_actors(&mut tree, &office.exchange);
     tree.start().await
 }
 
-async fn until(office: &Office, is_reached: impl Fn(&PartnerStatus) -> bool) {
+async fn until(office: &ExchangeRig, is_reached: impl Fn(&PartnerStatus) -> bool) {
     let look = async || {
         let status = office.partner.status().await.expect("status");
         if is_reached(&status) { Ok(()) } else { Err(format!("{status:?}")) }

@@ -11,7 +11,7 @@ use exchange::format::IncomingKind;
 use serde_json::{Value, json};
 
 use crate::dom::{self, Node};
-use crate::office::{self, Office};
+use crate::office::{self, ExchangeRig};
 use crate::trade::{self, DAY, Sums, minor};
 
 const FORMAT: &str = "set-retail";
@@ -128,7 +128,7 @@ async fn goods_reports_and_requests_travel_through_the_usual_folders() {
     let path = |name| folder.path().join(name);
     fs::create_dir_all(path("reports/source")).unwrap();
     fs::create_dir_all(path("products/source")).unwrap();
-    let office = Office::new(json!({ "format": FORMAT, "from": folder.path(), "to": path("reports") })).await;
+    let office = ExchangeRig::new(json!({ "format": FORMAT, "from": folder.path(), "to": path("reports") })).await;
     office.record(&trade::documents()).await;
     let collect = |prefix: &str| -> usize {
         let files = fs::read_dir(path("reports")).unwrap().map(Result::unwrap);

@@ -7,11 +7,11 @@ use sea_orm::{ConnectionTrait, DatabaseConnection, Statement};
 use serde_json::json;
 use tempfile::TempDir;
 
-use crate::office::Office;
+use crate::office::ExchangeRig;
 use crate::trade::{self, Sums, minor};
 
 struct BackOffice {
-    office: Office,
+    office: ExchangeRig,
     url: String,
     database: DatabaseConnection,
     _folder: TempDir,
@@ -22,7 +22,7 @@ impl BackOffice {
         let folder = tempfile::tempdir().expect("a folder");
         let postgres = db::scratch::empty_address(folder.path(), "transit").await;
         let url = postgres.unwrap_or_else(|| format!("sqlite:{}/transit.db", folder.path().display()));
-        let office = Office::new(json!({"format": "transit", "from": url, "to": url})).await;
+        let office = ExchangeRig::new(json!({"format": "transit", "from": url, "to": url})).await;
         office.partner.receive().await.expect("the tables");
         BackOffice {
             database: sea_orm::Database::connect(&url).await.expect("connected"),

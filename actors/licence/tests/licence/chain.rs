@@ -82,26 +82,26 @@ impl Store {
     }
 }
 
-pub(crate) struct Chain {
+pub(crate) struct SeatModel {
     pub(crate) pool: SeatPool,
     pub(crate) shares: Vec<StoreShare>,
     pub(crate) stores: Vec<Store>,
     pub(crate) clock_ms: i64,
 }
 
-impl Chain {
+impl SeatModel {
     /// Five stores without tills, none of which has checked in.
-    pub(crate) fn unlicensed() -> Chain {
+    pub(crate) fn unlicensed() -> SeatModel {
         let stores: Vec<_> = (0..5).map(|number| Store::new(number, 0)).collect();
         let shares = stores.iter().map(|store| StoreShare::new(store.id.clone())).collect();
         let mut pool = SeatPool::new(SecretKey([1; 32]));
         pool.tick(START_MS);
         pool.start();
-        Chain { pool, shares, stores, clock_ms: START_MS }
+        SeatModel { pool, shares, stores, clock_ms: START_MS }
     }
 
-    pub(crate) fn new(terms: &Licence) -> Chain {
-        let mut chain = Chain::unlicensed();
+    pub(crate) fn new(terms: &Licence) -> SeatModel {
+        let mut chain = SeatModel::unlicensed();
         chain.install(terms).unwrap();
         chain
     }

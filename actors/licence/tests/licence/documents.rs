@@ -8,7 +8,7 @@ use licence::signed::{FILE_BYTES_MAX, Signed};
 use proptest::prelude::*;
 use strum::IntoEnumIterator;
 
-use crate::chain::{Chain, cases, signed, terms};
+use crate::chain::{SeatModel, cases, signed, terms};
 
 fn bytes_of(file: &str) -> Vec<u8> {
     BASE64_NOPAD.decode(file.lines().filter(|line| !line.starts_with('-')).collect::<String>().as_bytes()).unwrap()
@@ -28,7 +28,7 @@ proptest! {
         at: prop::sample::Index,
         flip in 1..=255u8,
     ) {
-        let mut chain = Chain::new(&terms(100, 4));
+        let mut chain = SeatModel::new(&terms(100, 4));
         let newer = terms(101 + serial, 40);
         let release = SeatRelease { store: chain.stores[0].id.clone(), serial, keeps: Seats::new() };
         let mut changed = bytes_of(&signed(&newer).to_file());

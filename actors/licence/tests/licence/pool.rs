@@ -9,7 +9,7 @@ use licence::signed::Signed;
 use licence::time::{DAY_MS, HOUR_MS, MINUTE_MS, SKEW_MS};
 use proptest::prelude::*;
 
-use crate::chain::{Chain, cases, terms};
+use crate::chain::{SeatModel, cases, terms};
 
 #[derive(Clone, Debug)]
 enum Step {
@@ -36,7 +36,7 @@ proptest! {
         seats in 1..10u32,
         steps in prop::collection::vec(step(), 30),
     ) {
-        let mut chain = Chain::new(&terms(1, seats));
+        let mut chain = SeatModel::new(&terms(1, seats));
         for step in steps {
             match step {
                 Step::Run(store, tills) => _ = chain.run(store, tills),
@@ -64,7 +64,7 @@ proptest! {
 
 #[test]
 fn an_idle_seat_moves_only_when_needed_and_only_after_its_release() {
-    let mut chain = Chain::new(&terms(1, 5));
+    let mut chain = SeatModel::new(&terms(1, 5));
     assert_eq!([chain.run(0, 5), chain.run(0, 1)], [5, 5]);
     assert_eq!((chain.run(1, 2), chain.reason()), (0, Some(LicenceReason::NoSeat)));
     assert_eq!([chain.check_in(0), chain.check_in(1)], [3, 0]);
@@ -82,7 +82,7 @@ fn an_idle_seat_moves_only_when_needed_and_only_after_its_release() {
 
 #[test]
 fn a_silent_store_keeps_its_seats_through_its_grace() {
-    let mut chain = Chain::new(&terms(1, 3));
+    let mut chain = SeatModel::new(&terms(1, 3));
     chain.run(0, 3);
     chain.wait(31 * DAY_MS + HOUR_MS + SKEW_MS);
     assert_eq!(chain.run(1, 3), 0);
@@ -92,7 +92,7 @@ fn a_silent_store_keeps_its_seats_through_its_grace() {
 
 #[test]
 fn a_smaller_licence_takes_idle_seats_first_and_then_cuts_in_proportion() {
-    let mut chain = Chain::new(&terms(1, 20));
+    let mut chain = SeatModel::new(&terms(1, 20));
     assert_eq!([chain.run(0, 4), chain.run(1, 16), chain.run(1, 8)], [4, 16, 16]);
     chain.install(&terms(2, 12)).unwrap();
     assert_eq!([chain.check_in(0), chain.check_in(1)], [4, 8]);
@@ -102,7 +102,7 @@ fn a_smaller_licence_takes_idle_seats_first_and_then_cuts_in_proportion() {
 
 #[test]
 fn a_store_beyond_the_licensed_number_waits_for_another_to_be_dropped() {
-    let mut chain = Chain::new(&Licence { sites: Some(2), ..terms(1, 9) });
+    let mut chain = SeatModel::new(&Licence { sites: Some(2), ..terms(1, 9) });
     assert_eq!([0, 1, 2, 0].map(|store| chain.run(store, 1)), [1, 1, 0, 1]);
     assert_eq!([chain.stores[2].remark(), chain.reason()], [Some(LicenceReason::TooManyStores); 2]);
     chain.pool.drop_store(&mut chain.shares[1]).unwrap();
@@ -111,7 +111,7 @@ fn a_store_beyond_the_licensed_number_waits_for_another_to_be_dropped() {
 
 #[test]
 fn three_stores_can_be_dropped_in_thirty_days() {
-    let mut chain = Chain::new(&terms(1, 4));
+    let mut chain = SeatModel::new(&terms(1, 4));
     assert_eq!([0, 1, 2, 3].map(|store| chain.run(store, 1)), [1; 4]);
     let dropped = [0, 0, 1, 2, 3].map(|store| chain.pool.drop_store(&mut chain.shares[store]).err());
     assert_eq!(dropped, [None, Some(PoolError::NotFound), None, None, Some(PoolError::TooManyDrops)]);
@@ -122,7 +122,7 @@ fn three_stores_can_be_dropped_in_thirty_days() {
 
 #[test]
 fn one_store_with_two_tills_needs_no_licence() {
-    let mut chain = Chain::unlicensed();
+    let mut chain = SeatModel::unlicensed();
     chain.run(0, 2);
     assert_eq!([chain.stores[0].remark(), chain.reason()], [None; 2]);
     chain.run(0, 3);
@@ -135,7 +135,7 @@ fn one_store_with_two_tills_needs_no_licence() {
 
 #[test]
 fn a_removed_licence_keeps_its_limits_and_its_serial() {
-    let mut chain = Chain::new(&terms(2, 1));
+    let mut chain = SeatModel::new(&terms(2, 1));
     chain.run(0, 1);
     chain.pool.remove().unwrap();
     assert_eq!((chain.run(0, 2), chain.reason()), (1, Some(LicenceReason::Removed)));
@@ -146,7 +146,7 @@ fn a_removed_licence_keeps_its_limits_and_its_serial() {
 
 #[test]
 fn a_check_in_without_news_leaves_nothing_to_write() {
-    let mut chain = Chain::new(&terms(1, 3));
+    let mut chain = SeatModel::new(&terms(1, 3));
     chain.run(0, 2);
     chain.wait(59 * MINUTE_MS);
     let before = chain.backup();
@@ -156,7 +156,7 @@ fn a_check_in_without_news_leaves_nothing_to_write() {
 
 #[test]
 fn a_replaced_store_server_gets_its_seats_back() {
-    let mut chain = Chain::new(&terms(1, 3));
+    let mut chain = SeatModel::new(&terms(1, 3));
     assert_eq!([chain.run(0, 3), chain.run(1, 1)], [3, 0]);
     chain.stores[0].saved = None;
     assert_eq!(chain.check_in(0), 3);
@@ -164,7 +164,7 @@ fn a_replaced_store_server_gets_its_seats_back() {
 
 #[test]
 fn a_first_licence_leaves_seats_for_an_offline_store_and_warns_at_once_of_too_few_sites() {
-    let mut chain = Chain::unlicensed();
+    let mut chain = SeatModel::unlicensed();
     chain.stores[0].tills = 9;
     chain.run(0, 2);
     chain.run(1, 3);
@@ -180,7 +180,7 @@ fn a_first_licence_leaves_seats_for_an_offline_store_and_warns_at_once_of_too_fe
 fn a_module_of_the_head_office_concerns_every_store_and_a_restart_gives_no_new_grace() {
     let mut bare = terms(1, 1);
     bare.products.get_mut(RETAIL).unwrap().modules = Some([].into());
-    let mut chain = Chain::new(&bare);
+    let mut chain = SeatModel::new(&bare);
     let exchange = ["exchange".to_owned()];
     let began_ms = Some(chain.clock_ms);
     for (modules, grace_ms) in [(&exchange[..], began_ms), (&exchange[..], began_ms), (&[], None)] {
@@ -199,7 +199,7 @@ fn a_chain_without_shops_needs_its_modules_from_another_product() {
         let mut cafes = terms(1, 1);
         let bought = cafes.products.remove(RETAIL).unwrap();
         cafes.products.insert("service".to_owned(), licence::documents::Entitlement { modules, ..bought });
-        let mut chain = Chain::new(&cafes);
+        let mut chain = SeatModel::new(&cafes);
         chain.pool.set_modules(&["exchange".to_owned()]);
         chain.run(0, 1);
         assert_eq!(chain.stores[0].saved.as_ref().unwrap().1.module_grace_ms.is_none(), is_bought);

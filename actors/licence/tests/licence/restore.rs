@@ -5,11 +5,11 @@ use licence::reason::LicenceReason;
 use licence::time::DAY_MS;
 use proptest::prelude::*;
 
-use crate::chain::{Chain, cases, terms};
+use crate::chain::{SeatModel, cases, terms};
 
 /// The backup has 4 seats, of which store 0 holds 2. Since then the licence grew to 6, and a new store 1 took 3.
-fn restored() -> Chain {
-    let mut chain = Chain::new(&terms(1, 4));
+fn restored() -> SeatModel {
+    let mut chain = SeatModel::new(&terms(1, 4));
     chain.run(0, 2);
     let backup = chain.backup();
     chain.wait(DAY_MS);
@@ -44,7 +44,7 @@ fn a_forgotten_store_is_awaited_until_its_allotment_has_ended() {
 
 #[test]
 fn a_backup_from_before_the_first_licence_does_not_make_the_chain_unlicensed() {
-    let mut chain = Chain::unlicensed();
+    let mut chain = SeatModel::unlicensed();
     let backup = chain.backup();
     chain.install(&terms(1, 4)).unwrap();
     assert_eq!([chain.run(1, 3), chain.run(0, 1)], [3, 1]);
@@ -54,7 +54,7 @@ fn a_backup_from_before_the_first_licence_does_not_make_the_chain_unlicensed() {
 
 #[test]
 fn a_mere_restart_waits_only_briefly_for_an_offline_store() {
-    let mut chain = Chain::new(&terms(1, 9));
+    let mut chain = SeatModel::new(&terms(1, 9));
     assert_eq!([chain.run(0, 1), chain.run(1, 1)], [1, 1]);
     chain.pool.start();
     assert_eq!([chain.run(0, 2), chain.run(1, 2)], [1, 2]);
@@ -84,7 +84,7 @@ proptest! {
         lost in prop::collection::vec((0..4usize, 0..6u32), 1..8),
         after in prop::collection::vec((0..5usize, 0..8u32), 12),
     ) {
-        let mut chain = Chain::new(&terms(1, 8));
+        let mut chain = SeatModel::new(&terms(1, 8));
         for (store, tills) in before {
             chain.run(store, tills);
         }

@@ -6,7 +6,7 @@ use licence::reason::LicenceReason;
 use licence::time::{DAY_MS, MINUTE_MS, TrustedTime};
 use proptest::prelude::*;
 
-use crate::chain::{Chain, START_MS, cases, terms};
+use crate::chain::{START_MS, SeatModel, cases, terms};
 
 fn day(number: i64) -> i64 {
     START_MS + number * DAY_MS
@@ -75,7 +75,7 @@ fn a_store_recovers_from_a_clock_that_was_ahead_once_two_sources_agree() {
 #[test]
 fn a_head_office_recovers_from_a_clock_that_was_ahead_with_a_new_licence() {
     let licence = |serial| Licence { expires: "2027-12-31".parse().ok(), ..terms(serial, 2) };
-    let mut chain = Chain::new(&licence(1));
+    let mut chain = SeatModel::new(&licence(1));
     chain.wait(365 * DAY_MS);
     chain.run(0, 1);
     chain.pool.start();

@@ -60,16 +60,16 @@ impl RootConnection for CutLine {
     }
 }
 
-pub(crate) struct Shop {
+pub(crate) struct PointsStore {
     pub(crate) root_client: RootClient,
     pub(crate) up: Arc<AtomicBool>,
     /// The purchase at which its line comes back.
     pub(crate) back_at: u64,
 }
 
-pub(crate) struct Chain {
+pub(crate) struct PointsLedgers {
     pub(crate) root: LedgerHandle<Root>,
-    pub(crate) shops: BTreeMap<String, Shop>,
+    pub(crate) shops: BTreeMap<String, PointsStore>,
     pub(crate) node: Node,
     operations: u128,
 }
@@ -86,8 +86,8 @@ fn in_memory<M: 'static>(
     LedgerFactory::new(BookLocation::Own(Arc::new(store)), machine, restored)
 }
 
-impl Chain {
-    pub(crate) async fn start(stores: impl Iterator<Item = String>) -> Chain {
+impl PointsLedgers {
+    pub(crate) async fn start(stores: impl Iterator<Item = String>) -> PointsLedgers {
         let root: LedgerHandle<Root> = LedgerHandle::default();
         let mut tree = Tree::new("chain");
         tree.group("accounts", Strategy::OneForOne);
@@ -112,9 +112,9 @@ impl Chain {
             tree.child(ChildSpec::new(format!("talk/{store}"), "store_talk", move || {
                 std::future::ready(Ok(RootSync::new(talking.clone())))
             }));
-            shops.insert(store, Shop { root_client, up, back_at: 0 });
+            shops.insert(store, PointsStore { root_client, up, back_at: 0 });
         }
-        Chain { root, shops, node: tree.start().await, operations: 1 }
+        PointsLedgers { root, shops, node: tree.start().await, operations: 1 }
     }
 
     pub(crate) async fn open(&self, opening: &BTreeMap<String, i64>) {

@@ -59,7 +59,7 @@ impl Ear {
     }
 }
 
-struct Shop {
+struct StoreActors {
     life: Option<(Life<Subordinate>, Arc<RequestRouter>, RootClient)>,
     clock: Clock,
 }
@@ -71,7 +71,7 @@ pub(crate) struct Live {
     listener: Ear,
     root: Option<Life<Root>>,
     root_clock: Clock,
-    shops: Vec<Shop>,
+    shops: Vec<StoreActors>,
     /// The last question of each till that its store began to answer.
     begun: Vec<u64>,
     fences: u128,
@@ -91,7 +91,7 @@ impl Live {
         let mut world = World::new(plan.clone(), seed, log);
         world.root.life = None;
         let start = at(0) - Duration::from_secs(3600);
-        let shop = || Shop { life: None, clock: Clock::by_hand(start) };
+        let shop = || StoreActors { life: None, clock: Clock::by_hand(start) };
         let mut live = Live {
             began: Instant::now(),
             wire: Arc::new(Wire::new(plan, seed, log)),

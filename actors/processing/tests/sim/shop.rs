@@ -60,7 +60,7 @@ struct Ask {
     wanted: Option<WantTarget>,
 }
 
-pub(crate) struct Shop {
+pub(crate) struct StoreModel {
     pub(crate) node: Node<Subordinate>,
     out: Vec<Out>,
     asks: Vec<Ask>,
@@ -75,10 +75,10 @@ pub(crate) struct Shop {
     pub(crate) said: Option<SyncStatus>,
 }
 
-impl Shop {
-    pub(crate) fn new(shop: usize, plan: &Plan, random: &mut Random) -> Shop {
+impl StoreModel {
+    pub(crate) fn new(shop: usize, plan: &Plan, random: &mut Random) -> StoreModel {
         let policy = SubordinatePolicy { excuse_tills_after_ms: None, idle_ms: plan.idle_ms };
-        Shop {
+        StoreModel {
             node: Node::new(if shop == 0 { 0 } else { random.below(HOUR_MS) }),
             out: Vec::new(),
             asks: Vec::new(),

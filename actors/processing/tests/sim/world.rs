@@ -17,7 +17,7 @@ use crate::sim::ghost::Ghost;
 use crate::sim::node::{Commit, Node};
 use crate::sim::plan::{Plan, Work};
 use crate::sim::random::Random;
-use crate::sim::shop::{Shop, ShopSays, TillSays};
+use crate::sim::shop::{ShopSays, StoreModel, TillSays};
 use crate::sim::shown::short;
 use crate::sim::spoils::{self, Spoilt};
 use crate::sim::till::Till;
@@ -107,7 +107,7 @@ pub(crate) struct World {
     root_out: Vec<(NodeId, RootOutput)>,
     /// Of each store the question that the root may answer when there is something to tell.
     waiting: BTreeMap<NodeId, ToRoot>,
-    pub(crate) shops: Vec<Shop>,
+    pub(crate) shops: Vec<StoreModel>,
     pub(crate) tills: Vec<Till>,
     pub(crate) parted: Vec<bool>,
     pub(crate) ghost: Ghost,
@@ -129,7 +129,7 @@ pub(crate) struct World {
 impl World {
     pub(crate) fn new(plan: Plan, seed: u64, log: bool) -> World {
         let mut random = Random::new(seed);
-        let shops = (0..plan.shops).map(|shop| Shop::new(shop, &plan, &mut random)).collect::<Vec<_>>();
+        let shops = (0..plan.shops).map(|shop| StoreModel::new(shop, &plan, &mut random)).collect::<Vec<_>>();
         let tills = (0..plan.shops * plan.tills).map(|till| Till::new(till, till / plan.tills)).collect();
         let mut world = World {
             ghost: Ghost::default(),

@@ -16,7 +16,7 @@ use messages::v1::till::{PromptAnswer, TillCommand, TillError, TillPrompt, TillR
 use till::SagaStep;
 
 use crate::shop::accounts::{POINTS, ROUBLES};
-use crate::shop::{Above, Counter, Shop, back, closed, money, pay, sell};
+use crate::shop::{Above, Counter, TillRig, back, closed, money, pay, sell};
 
 pub(crate) const CARD: &str = "79160001122";
 pub(crate) const GIFT: &str = "9900000000000001";
@@ -52,7 +52,7 @@ pub(crate) fn programme() -> LoyaltyProgramme {
     }
 }
 
-pub(crate) fn with_accounts(mut shop: Shop) -> Shop {
+pub(crate) fn with_accounts(mut shop: TillRig) -> TillRig {
     let upstream = Above::default();
     {
         let accounts = &mut upstream.knows().accounts;
@@ -64,23 +64,23 @@ pub(crate) fn with_accounts(mut shop: Shop) -> Shop {
     shop
 }
 
-fn shop_with_accounts() -> Shop {
-    with_accounts(Shop::new())
+fn shop_with_accounts() -> TillRig {
+    with_accounts(TillRig::new())
 }
 
-pub(crate) fn points(shop: &Shop) -> Money {
+pub(crate) fn points(shop: &TillRig) -> Money {
     balance(shop, CARD, Wallet::Points, POINTS)
 }
 
-pub(crate) fn balance(shop: &Shop, number: &str, wallet: Wallet, asset: u32) -> Money {
+pub(crate) fn balance(shop: &TillRig, number: &str, wallet: Wallet, asset: u32) -> Money {
     shop.upstream.as_ref().expect("accounts").knows().accounts.balance(number, wallet, asset)
 }
 
-pub(crate) fn holds(shop: &Shop) -> usize {
+pub(crate) fn holds(shop: &TillRig) -> usize {
     shop.upstream.as_ref().expect("accounts").knows().accounts.holds.len()
 }
 
-pub(crate) async fn settle(shop: &Shop, counter: &Counter) {
+pub(crate) async fn settle(shop: &TillRig, counter: &Counter) {
     let documents = counter.outbox().await;
     shop.upstream.as_ref().expect("accounts").knows().accounts.settle(&documents);
 }
@@ -344,7 +344,7 @@ fn fault_power_cut_at_every_step_of_accounts() {
             let armed = Arc::new(AtomicBool::new(true));
             let counted = left.clone();
             let once = armed.clone();
-            let shop = with_accounts(Shop::dying(Arc::new(move |reached| {
+            let shop = with_accounts(TillRig::dying(Arc::new(move |reached| {
                 let dies = reached == step && counted.fetch_sub(1, Ordering::SeqCst) == 1;
                 if dies && once.swap(false, Ordering::SeqCst) {
                     panic!("power cut at {step:?}");

@@ -15,7 +15,7 @@ use till::SagaStep;
 use crate::accounts::{CARD, GIFT, balance, burn, card, gift, holds, points, settle, until, with_accounts};
 use crate::random::Dice;
 use crate::shop::accounts::ROUBLES;
-use crate::shop::{Counter, Shop, back, money, pay, sell};
+use crate::shop::{Counter, TillRig, back, money, pay, sell};
 
 /// A failure names its seed: `TILL_SEED=7 cargo test --workspace --test till accounts_random` is the same again.
 const RECEIPTS: u32 = 60;
@@ -36,7 +36,7 @@ const STEPS: [SagaStep; 7] = [
 struct Dead;
 
 struct Story<'a> {
-    shop: &'a Shop,
+    shop: &'a TillRig,
     dice: Dice,
     cut: Arc<Mutex<Option<SagaStep>>>,
     receipts: u32,
@@ -49,7 +49,7 @@ fn random_receipts_give_back_exactly_what_they_took() {
     println!("seed {seed}");
     let cut: Arc<Mutex<Option<SagaStep>>> = Arc::default();
     let hook = cut.clone();
-    let shop = with_accounts(Shop::dying(Arc::new(move |step| {
+    let shop = with_accounts(TillRig::dying(Arc::new(move |step| {
         let mut cut = hook.lock().expect("nobody fails while he holds it");
         if *cut == Some(step) {
             *cut = None;

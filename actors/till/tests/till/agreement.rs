@@ -11,14 +11,14 @@ use messages::v1::receipt::Receipt;
 use messages::v1::till::TillCommand;
 use till::JournalRecord;
 
-use crate::shop::{Counter, Shop};
+use crate::shop::{Counter, TillRig};
 use crate::terminals::net;
 
 /// Sums by tender and kind, change taken off.
 type Sums = BTreeMap<(TenderKind, ReceiptKind), Money>;
 
 /// The shift that is open, and everything since the first one.
-pub(crate) async fn agree(shop: &Shop, counter: &Counter) {
+pub(crate) async fn agree(shop: &TillRig, counter: &Counter) {
     counter.verify().await;
     let ended = counter.receipts().await;
     let numbers: Vec<u64> = ended.iter().map(|ended| ended.receipt.sequence).collect();
@@ -93,7 +93,7 @@ async fn shift_agrees(counter: &Counter, closed: &[Receipt]) {
 }
 
 /// One document a receipt, with its total and its payments.
-fn device_agrees(shop: &Shop, closed: &[Receipt]) {
+fn device_agrees(shop: &TillRig, closed: &[Receipt]) {
     let documents = shop.fiscal_receipts();
     let fiscal: Vec<_> = closed
         .iter()

@@ -5,11 +5,11 @@ use messages::v1::document::{CashKind, DenominationCount, Document};
 use messages::v1::settings::CashRules;
 use messages::v1::till::{CountedCash, TillCommand};
 
-use crate::shop::{Above, Shop, approve, close_shift, money, number, sell};
+use crate::shop::{Above, TillRig, approve, close_shift, money, number, sell};
 
 #[test]
 fn a_blind_count_and_a_difference_above_the_limit() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.set(&CashRules { blind_count: true, difference_max: money("30.00"), ..CashRules::default() });
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "100.00").await;
@@ -40,7 +40,7 @@ fn a_blind_count_and_a_difference_above_the_limit() {
 
 #[test]
 fn a_forgotten_shift_closes_without_a_count() {
-    let mut shop = Shop::new();
+    let mut shop = TillRig::new();
     let upstream = Above::default();
     upstream.knows().day = Some("2026-03-01".parse().expect("a day"));
     shop.upstream = Some(upstream.clone());
@@ -67,7 +67,7 @@ fn a_forgotten_shift_closes_without_a_count() {
 
 #[test]
 fn money_moves_for_a_reason() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("100.00").await;
         let kinds = [
@@ -107,7 +107,7 @@ fn money_moves_for_a_reason() {
 
 #[test]
 fn a_report_costs_the_same_after_many_receipts() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         // Everything the till keeps beside its journal, by which a report might be made longer.

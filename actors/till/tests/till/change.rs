@@ -11,10 +11,10 @@ use messages::v1::settings::{CashRules, Loyalty};
 use messages::v1::till::TillCommand;
 
 use crate::accounts::{burn, card, known, points, programme, settle, with_accounts};
-use crate::shop::{Shop, back, closed, money, pay, sell};
+use crate::shop::{TillRig, back, closed, money, pay, sell};
 
-fn shop(most: &str) -> Shop {
-    let shop = with_accounts(Shop::new());
+fn shop(most: &str) -> TillRig {
+    let shop = with_accounts(TillRig::new());
     let programme = LoyaltyProgramme { change_to_points_max: money(most), ..programme() };
     shop.set(&Loyalty { programmes: vec![programme], ..Loyalty::default() });
     shop

@@ -14,11 +14,11 @@ use messages::v1::catalogue::Item;
 use messages::v1::till::TillCommand;
 
 use crate::shop::mishaps::{Mishap, Tap, finish_sale};
-use crate::shop::{Shop, close_shift, pay};
+use crate::shop::{TillRig, close_shift, pay};
 
-fn open_shop(edition: Edition, tap: &Arc<Tap>, service: &CheckboxHandle) -> Shop {
+fn open_shop(edition: Edition, tap: &Arc<Tap>, service: &CheckboxHandle) -> TillRig {
     service.limit_codes(100);
-    let mut shop = Shop::new();
+    let mut shop = TillRig::new();
     let folder = Some(shop.files.path().join("fiscal"));
     let access = DeviceAccess { host: String::new(), options: checkbox::options(), folder };
     let connector = tap.on(service.connector());

@@ -17,13 +17,13 @@ use till::SagaStep;
 
 use crate::accounts::{CARD, burn, card, points, programme, settle, with_accounts};
 use crate::shop::accounts::POINTS;
-use crate::shop::{Counter, Shop, back, close_shift, closed, money, pay};
+use crate::shop::{Counter, TillRig, back, close_shift, closed, money, pay};
 
-fn shop(clawback: Clawback) -> Shop {
-    of(Shop::new(), clawback)
+fn shop(clawback: Clawback) -> TillRig {
+    of(TillRig::new(), clawback)
 }
 
-fn of(shop: Shop, clawback: Clawback) -> Shop {
+fn of(shop: TillRig, clawback: Clawback) -> TillRig {
     let shop = with_accounts(shop);
     has(&shop, "0.00");
     let programme = LoyaltyProgramme { clawback, ..programme() };
@@ -31,12 +31,12 @@ fn of(shop: Shop, clawback: Clawback) -> Shop {
     shop
 }
 
-fn has(shop: &Shop, balance: &str) {
+fn has(shop: &TillRig, balance: &str) {
     shop.upstream.as_ref().expect("accounts").knows().accounts.open(CARD, "Anna", Wallet::Points, POINTS, balance);
 }
 
 /// The points of a sale have arrived, and it is the next day.
-async fn next_day(shop: &Shop, counter: &Counter, drawer: &str) {
+async fn next_day(shop: &TillRig, counter: &Counter, drawer: &str) {
     settle(shop, counter).await;
     counter.give(close_shift(drawer)).await;
     shop.later(TimeDelta::days(1));
@@ -44,7 +44,7 @@ async fn next_day(shop: &Shop, counter: &Counter, drawer: &str) {
 }
 
 /// Two coffees, 698.00, which give 69 points, a day ago.
-async fn coffees(shop: &Shop, counter: &Counter, tender: TenderKind) -> Receipt {
+async fn coffees(shop: &TillRig, counter: &Counter, tender: TenderKind) -> Receipt {
     counter.sell("2", "COFFEE").await;
     counter.give(card()).await;
     let sale = closed(counter.give(pay(tender, "698.00")).await);
@@ -190,7 +190,7 @@ fn fault_power_cut_while_money_is_kept() {
                 panic!("power cut at {step:?}");
             }
         });
-        let shop = of(Shop::dying(hook), Clawback::ReduceRefund);
+        let shop = of(TillRig::dying(hook), Clawback::ReduceRefund);
         let uid = shop.run(async |counter| {
             counter.open_shift("0.00").await;
             let sale = coffees(&shop, counter, Cash).await;
@@ -215,7 +215,7 @@ fn fault_power_cut_while_money_is_kept() {
 }
 
 /// Returns all of a sale while the fiscal device refuses, and takes the first line out.
-async fn return_without_first_line(shop: &Shop, counter: &Counter, sale: &Receipt) -> Receipt {
+async fn return_without_first_line(shop: &TillRig, counter: &Counter, sale: &Receipt) -> Receipt {
     shop.emulator.set_fault(InjectedFault::Refuse(0x33));
     assert_eq!(counter.refused(back(sale.uid, &[], Card)).await, "waiting");
     shop.emulator.set_fault(InjectedFault::None);
@@ -224,7 +224,7 @@ async fn return_without_first_line(shop: &Shop, counter: &Counter, sale: &Receip
 
 #[test]
 fn a_line_taken_out_of_a_refunded_return_keeps_its_points() {
-    let shop = with_accounts(Shop::new());
+    let shop = with_accounts(TillRig::new());
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "COFFEE").await;
@@ -266,7 +266,7 @@ fn a_line_taken_out_leaves_spent_points_paid_for_once() {
 
 #[test]
 fn a_line_taken_out_is_never_refunded_to_the_card_again() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "COFFEE").await;

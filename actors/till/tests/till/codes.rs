@@ -4,7 +4,7 @@ use domain::ids::ItemCode;
 use messages::v1::catalogue::Item;
 use messages::v1::till::{ItemChoice, PromptAnswer, TillCommand, TillPrompt};
 
-use crate::shop::{Counter, Shop, money, quantity, scan};
+use crate::shop::{Counter, TillRig, money, quantity, scan};
 
 const MILK: &str = "4600000000015";
 
@@ -23,7 +23,7 @@ async fn offered(counter: &Counter, command: TillCommand) -> Vec<String> {
 
 #[test]
 fn a_shared_code_is_a_question_at_every_scan_and_price_check() {
-    Shop::new().run(async |counter| {
+    TillRig::new().run(async |counter| {
         counter.open_shift("0.00").await;
         give_barcode(counter, "BAG", MILK).await;
         let both = ["BAG 7.00", "MILK 89.90"];
@@ -47,7 +47,7 @@ fn a_shared_code_is_a_question_at_every_scan_and_price_check() {
 
 #[test]
 fn the_chosen_item_keeps_its_label_and_its_own_questions() {
-    Shop::new().run(async |counter| {
+    TillRig::new().run(async |counter| {
         counter.open_shift("0.00").await;
         counter.put_item(&Item { plu: Some(123), ..counter.item("HAM").await }).await;
         let weigh = TillCommand::Weigh { data: "123".to_owned(), tare: None };
@@ -73,7 +73,7 @@ fn the_chosen_item_keeps_its_label_and_its_own_questions() {
 
 #[test]
 fn an_item_is_sold_by_its_name_typed_with_plain_spaces() {
-    Shop::new().run(async |counter| {
+    TillRig::new().run(async |counter| {
         counter.open_shift("0.00").await;
         counter.put_item(&Item { name: "Milk  1\u{a0}l".to_owned(), ..counter.item("MILK").await }).await;
         let item = ItemChoice::Name("Milk 1 l".to_owned());

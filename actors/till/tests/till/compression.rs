@@ -3,7 +3,7 @@
 use db::scratch::{rows, run};
 use messages::codec::stored::decompress;
 
-use crate::shop::{Counter, Shop};
+use crate::shop::{Counter, TillRig};
 
 /// Rewrites all bodies as the releases stored them, and returns their compressed size in per cent of that.
 async fn store_plain(counter: &Counter, table: &str) -> usize {
@@ -22,7 +22,7 @@ async fn store_plain(counter: &Counter, table: &str) -> usize {
 
 #[test]
 fn a_receipt_that_a_release_began_is_finished_in_one_unbroken_journal() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     let first = shop.run(async |counter| {
         counter.open_shift("0.00").await;
         let first = counter.sale(&[("1", "MILK"); 10], "899.00").await;
@@ -45,7 +45,7 @@ fn a_receipt_that_a_release_began_is_finished_in_one_unbroken_journal() {
 
 #[test]
 fn an_entry_that_cannot_be_decompressed_is_named() {
-    Shop::new().run(async |counter| {
+    TillRig::new().run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sale(&[("1", "MILK")], "89.90").await;
         let cut = "UPDATE journal SET body = SUBSTR(body, 1, 12) WHERE seq = 3";

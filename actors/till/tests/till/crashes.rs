@@ -14,13 +14,13 @@ use runtime::spec::Restart;
 use runtime::supervisor::SupervisorOrder;
 use till::SagaStep;
 
-use crate::shop::{Counter, Shop, closed, money, pay, quantity, sell};
+use crate::shop::{Counter, TillRig, closed, money, pay, quantity, sell};
 
 /// A shop whose node dies when it first reaches `step`.
-pub(crate) fn dying_at(step: SagaStep) -> (Shop, Arc<AtomicBool>) {
+pub(crate) fn dying_at(step: SagaStep) -> (TillRig, Arc<AtomicBool>) {
     let armed = Arc::new(AtomicBool::new(true));
     let once = armed.clone();
-    let shop = Shop::dying(Arc::new(move |reached| {
+    let shop = TillRig::dying(Arc::new(move |reached| {
         if reached == step && once.swap(false, Ordering::SeqCst) {
             panic!("power cut at {step:?}");
         }
@@ -42,7 +42,7 @@ async fn finish(counter: &Counter) {
     closed(counter.give(pay(TenderKind::Card, &counter.view().await.due.to_string())).await);
 }
 
-async fn exactly_one_receipt(shop: &Shop, counter: &Counter, step: SagaStep) {
+async fn exactly_one_receipt(shop: &TillRig, counter: &Counter, step: SagaStep) {
     let fiscal = shop.fiscal_receipts();
     let receipts = counter.receipts().await;
     assert_eq!((fiscal.len(), receipts.len()), (1, 1), "{step:?}");
@@ -121,7 +121,7 @@ fn power_cut_at_every_step_of_a_whole_receipt() {
 
 #[test]
 fn a_panic_restarts_the_till_with_its_open_receipt() {
-    let mut shop = Shop::new();
+    let mut shop = TillRig::new();
     shop.restart = Restart::Permanent;
     shop.run(async |counter| {
         counter.open_shift("0.00").await;

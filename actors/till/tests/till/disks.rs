@@ -13,7 +13,7 @@ use runtime::clock::Clock;
 use runtime::disk::{Disk, DiskSpace};
 use sea_orm::ConnectionTrait;
 
-use crate::shop::{Counter, Shop, close_shift, closed, money, number, sell, sign_on, time};
+use crate::shop::{Counter, TillRig, close_shift, closed, money, number, sell, sign_on, time};
 
 /// What the cashier reads when nothing was stored.
 async fn sentence(counter: &Counter, command: TillCommand) -> String {
@@ -30,7 +30,7 @@ async fn pragma(counter: &Counter, sql: &str) {
 
 #[test]
 fn a_full_disk_loses_nothing_and_selling_goes_on_when_there_is_room() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sale(&[("1", "MILK")], "89.90").await;
@@ -67,7 +67,7 @@ fn a_full_disk_loses_nothing_and_selling_goes_on_when_there_is_room() {
 
 #[test]
 fn a_database_that_rolled_back_by_itself_stores_again() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         // As SQLite does on a full disk: all of the transaction is gone, and not only the statement.
@@ -95,7 +95,7 @@ fn a_database_that_rolled_back_by_itself_stores_again() {
 }
 
 /// Write garbage over the pages of a table, but for those that are in the way of opening the file.
-fn damage(shop: &Shop, pages: &[i64]) {
+fn damage(shop: &TillRig, pages: &[i64]) {
     let mut file = std::fs::File::options().write(true).open(shop.files.path().join("till.db")).expect("the file");
     for page in pages {
         let at = u64::try_from((page - 1) * i64::from(TillMigrator::PAGE_BYTES)).expect("a place");
@@ -117,7 +117,7 @@ async fn root_of(counter: &Counter, table: &str) -> i64 {
 #[test]
 fn a_page_that_broke_while_the_till_was_off_stops_selling_with_a_sentence() {
     for table in ["journal", "till_state", "outbox"] {
-        let shop = Shop::new();
+        let shop = TillRig::new();
         let page = shop.run(async |counter| {
             counter.open_shift("0.00").await;
             counter.sale(&[("1", "MILK")], "89.90").await;
@@ -140,7 +140,7 @@ fn a_page_that_broke_while_the_till_was_off_stops_selling_with_a_sentence() {
 
 #[test]
 fn a_page_that_breaks_while_the_till_runs_keeps_what_is_stored() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sale(&[("1", "MILK")], "89.90").await;
@@ -162,7 +162,7 @@ fn a_page_that_breaks_while_the_till_runs_keeps_what_is_stored() {
 
 #[test]
 fn a_clock_that_is_set_back_stops_selling_until_it_is_right() {
-    let mut shop = Shop::staffed();
+    let mut shop = TillRig::staffed();
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;
         counter.sale(&[("1", "MILK")], "89.90").await;
@@ -193,7 +193,7 @@ fn a_clock_that_is_set_back_stops_selling_until_it_is_right() {
 
 #[test]
 fn a_clock_that_was_ahead_is_trusted_again_by_an_administrator() {
-    let mut shop = Shop::staffed();
+    let mut shop = TillRig::staffed();
     shop.clock = Clock::by_hand(time("2031-03-02T10:00:00+03:00"));
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;
@@ -226,7 +226,7 @@ fn a_clock_that_was_ahead_is_trusted_again_by_an_administrator() {
 
 #[test]
 fn a_disk_that_fills_up_warns_then_finishes_the_receipt_at_hand_and_begins_no_other() {
-    let mut shop = Shop::new();
+    let mut shop = TillRig::new();
     let used = Arc::new(AtomicU64::new(50));
     let measured = used.clone();
     shop.disk = Disk::measured_by(move || Ok(DiskSpace { used: measured.load(Ordering::Acquire), total: 100 }));
@@ -265,7 +265,7 @@ fn a_small_disk_fills_up_and_is_freed() {
         println!("TILL_SMALL_DISK names no folder: a disk that fills up was tried with a limit of pages only");
         return;
     };
-    let mut shop = Shop::new();
+    let mut shop = TillRig::new();
     shop.files = tempfile::TempDir::new_in(&folder).expect("a folder in it");
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -320,7 +320,7 @@ fn a_small_disk_fills_up_and_is_freed() {
 
 #[test]
 fn what_a_shop_keeps_no_longer_leaves_the_till_from_the_beginning() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         for _ in 0..3 {

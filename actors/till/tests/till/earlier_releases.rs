@@ -14,7 +14,7 @@ use messages::v1::settings::TaxRules;
 use messages::v1::till::{ItemChoice, PromptAnswer, TillCommand, TillPrompt};
 use serde::{Deserialize, Serialize};
 
-use crate::shop::{Shop, money, quantity, scan, sell};
+use crate::shop::{TillRig, money, quantity, scan, sell};
 
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
 enum EarlierUnit {
@@ -131,7 +131,7 @@ fn earlier_tills_read_the_tax_rules_and_never_guess_the_rate_of_unlisted_goods()
 /// A till with a fiscal device still has the checks of the second release.
 #[test]
 fn an_earlier_till_refuses_the_item_on_every_way_in() {
-    Shop::new().run(async |counter| {
+    TillRig::new().run(async |counter| {
         counter.open_shift("100.00").await;
         counter.put_item(&Item { deposit: Some(bananas().code), ..counter.item("MILK").await }).await;
         for item in too_new() {
@@ -149,7 +149,7 @@ fn an_earlier_till_refuses_the_item_on_every_way_in() {
 /// The first release does not check rates, which is as if the device had this one.
 #[test]
 fn a_till_that_does_not_check_rates_takes_no_price_for_the_item() {
-    Shop::new().run(async |counter| {
+    TillRig::new().run(async |counter| {
         counter.open_shift("100.00").await;
         let item = Item { vat: VatRate::None, ..as_read_earlier(&Item { unit: Unit::Pound, ..bananas() }) };
         counter.put_item(&item).await;

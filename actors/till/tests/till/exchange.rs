@@ -14,7 +14,7 @@ use till::SagaStep;
 
 use crate::accounts::{burn, card, gift, known, points, settle, with_accounts};
 use crate::agreement::agree;
-use crate::shop::{Counter, Shop, back, closed, money, pay, percent, sell, tenders};
+use crate::shop::{Counter, TillRig, back, closed, money, pay, percent, sell, tenders};
 
 const TO_CARD: TillCommand = TillCommand::CorrectTender { sequence: None, tender: Card };
 
@@ -41,7 +41,7 @@ fn only_the_difference_of_an_exchange_changes_hands() {
         ("SHAMPOO", "0.00", "0.00", "0.00", ["exchange 259.00", "exchange 259.00"]),
         ("BATT", "0.00", "60.00", "0.00", ["exchange 199.00", "exchange 199.00, card 60.00"]),
     ] {
-        let shop = Shop::staffed();
+        let shop = TillRig::staffed();
         let before = shop.run(async |counter| {
             let of = shampoo(counter).await;
             counter.give(exchange(of)).await;
@@ -64,7 +64,7 @@ fn only_the_difference_of_an_exchange_changes_hands() {
 
 #[test]
 fn an_exchange_can_be_given_up_until_it_is_paid() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.run(async |counter| {
         let of = shampoo(counter).await;
         counter.give(exchange(of)).await;
@@ -89,7 +89,7 @@ fn an_exchange_can_be_given_up_until_it_is_paid() {
 
 #[test]
 fn an_exchange_turns_no_card_payment_into_cash() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.run(async |counter| {
         let of = shampoo(counter).await;
         counter.sale(&[("1", "COFFEE")], "349.00").await;
@@ -111,7 +111,7 @@ fn at_every_power_cut(prepare: impl AsyncFn(&Counter), command: &TillCommand, ex
     for cut in 1.. {
         let left = Arc::new(AtomicU32::new(u32::MAX));
         let steps = left.clone();
-        let shop = Shop::dying(Arc::new(move |step| {
+        let shop = TillRig::dying(Arc::new(move |step| {
             // These two are committed together with the step after them.
             if !matches!(step, SagaStep::Fiscalised | SagaStep::Paid) {
                 assert_ne!(steps.fetch_sub(1, Ordering::SeqCst), 1, "power cut");
@@ -164,7 +164,7 @@ fn a_correction_survives_a_power_cut_at_every_step() {
 
 #[test]
 fn cash_is_corrected_to_card_with_the_same_prices_and_points() {
-    let shop = with_accounts(Shop::staffed());
+    let shop = with_accounts(TillRig::staffed());
     shop.set(&CashRules { round_to: money("1.00"), ..CashRules::default() });
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;
@@ -192,7 +192,7 @@ fn cash_is_corrected_to_card_with_the_same_prices_and_points() {
 
 #[test]
 fn an_exchange_takes_back_the_points_of_the_returned_goods() {
-    let shop = with_accounts(Shop::new());
+    let shop = with_accounts(TillRig::new());
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.give(card()).await;
@@ -211,7 +211,7 @@ fn an_exchange_takes_back_the_points_of_the_returned_goods() {
 
 #[test]
 fn a_declined_refund_lets_no_goods_in_and_none_out_of_a_correction() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("1000.00").await;
         counter.sell("1", "COFFEE").await;
@@ -234,7 +234,7 @@ fn a_declined_refund_lets_no_goods_in_and_none_out_of_a_correction() {
 #[test]
 fn a_parked_correction_keeps_its_discounts_prices_and_vat() {
     for price_vat in [PriceVat::Included, PriceVat::Added] {
-        let shop = Shop::new();
+        let shop = TillRig::new();
         shop.set(&TaxRules { price_vat, ..TaxRules::default() });
         shop.run(async |counter| {
             counter.open_shift("0.00").await;

@@ -5,7 +5,7 @@ use messages::v1::document::AuditKind;
 use messages::v1::settings::{ExpiredGoods, SaleRules};
 use messages::v1::till::TillCommand;
 
-use crate::shop::{Shop, approve, closed, park, recall, scan};
+use crate::shop::{TillRig, approve, closed, park, recall, scan};
 
 /// With its batch, the code of a six-digit date is as long as that of a tobacco pack.
 fn milk(date: &str) -> String {
@@ -14,7 +14,7 @@ fn milk(date: &str) -> String {
 
 #[test]
 fn expired_goods_are_refused_but_come_back() {
-    Shop::new().run(async |counter| {
+    TillRig::new().run(async |counter| {
         counter.open_shift("500.00").await;
         for expired in ["17260301", "17260200", "70032603020959"] {
             assert_eq!(counter.refused(scan(&milk(expired))).await, "goods_expired", "{expired}");
@@ -36,7 +36,7 @@ fn expired_goods_are_refused_but_come_back() {
 
 #[test]
 fn a_supervisor_allows_one_expired_item_at_a_time() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.set(&SaleRules { expired_goods: ExpiredGoods::AskSupervisor, ..SaleRules::default() });
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;
@@ -54,7 +54,7 @@ fn a_supervisor_allows_one_expired_item_at_a_time() {
 
 #[test]
 fn a_shop_may_sell_them_with_a_notice() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.set(&SaleRules { expired_goods: ExpiredGoods::Sell, ..SaleRules::default() });
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -64,7 +64,7 @@ fn a_shop_may_sell_them_with_a_notice() {
 
 #[test]
 fn goods_that_expire_while_they_are_parked_are_left_out() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.scan(&milk("17260302")).await;

@@ -10,11 +10,11 @@ use messages::v1::view::TillMode;
 use sea_orm::ConnectionTrait;
 use till::SagaStep;
 
-use crate::shop::{Counter, Shop, close_shift, closed, money, pay, quantity, sell};
+use crate::shop::{Counter, TillRig, close_shift, closed, money, pay, quantity, sell};
 
 #[test]
 fn a_lost_answer_makes_no_second_document() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "COFFEE").await;
@@ -28,7 +28,7 @@ fn a_lost_answer_makes_no_second_document() {
 
 #[test]
 fn paper_out_waits_and_resumes() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "COFFEE").await;
@@ -48,7 +48,7 @@ fn paper_out_waits_and_resumes() {
 
 #[test]
 fn a_whole_receipt_waits_for_a_device_that_is_off() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         let sale = counter.sale(&[("1", "COFFEE")], "349.00").await;
@@ -71,7 +71,7 @@ fn a_whole_receipt_waits_for_a_device_that_is_off() {
 
 #[test]
 fn a_refused_receipt_can_be_given_up() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "COFFEE").await;
@@ -87,7 +87,7 @@ fn a_refused_receipt_can_be_given_up() {
 
 #[test]
 fn a_dead_device_at_the_start_of_the_till_is_waited_for() {
-    let shop = Shop::dying(std::sync::Arc::new(|step| assert_ne!(step, SagaStep::Registered, "power cut")));
+    let shop = TillRig::dying(std::sync::Arc::new(|step| assert_ne!(step, SagaStep::Registered, "power cut")));
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "COFFEE").await;
@@ -105,7 +105,7 @@ fn a_dead_device_at_the_start_of_the_till_is_waited_for() {
 
 #[test]
 fn a_foreign_document_stops_the_till_for_a_supervisor() {
-    let shop = Shop::dying(std::sync::Arc::new(|step| assert_ne!(step, SagaStep::Fiscalising, "power cut")));
+    let shop = TillRig::dying(std::sync::Arc::new(|step| assert_ne!(step, SagaStep::Fiscalising, "power cut")));
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "COFFEE").await;
@@ -115,7 +115,7 @@ fn a_foreign_document_stops_the_till_for_a_supervisor() {
     shop.run(async |counter| assert_eq!(counter.view().await.restored.as_deref(), Some("finished_receipt")));
     assert_eq!(shop.fiscal_receipts().len(), 1);
 
-    let shop = Shop::dying(std::sync::Arc::new(|step| assert_ne!(step, SagaStep::Fiscalising, "power cut")));
+    let shop = TillRig::dying(std::sync::Arc::new(|step| assert_ne!(step, SagaStep::Fiscalising, "power cut")));
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "COFFEE").await;
@@ -133,7 +133,7 @@ fn a_foreign_document_stops_the_till_for_a_supervisor() {
 }
 
 /// Somebody sells past the till on the same device.
-pub(crate) async fn foreign_sale(shop: &Shop) {
+pub(crate) async fn foreign_sale(shop: &TillRig) {
     let mut device = Shtrih::new(shop.emulator.connector());
     let line = FiscalLine {
         name: "foreign".to_owned(),
@@ -157,7 +157,7 @@ pub(crate) async fn foreign_sale(shop: &Shop) {
 
 #[test]
 fn shifts_and_drawer_find_out_before_they_repeat() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         shop.emulator.set_fault(InjectedFault::NoAnswerAfterCommit);
         counter.open_shift("100.00").await;
@@ -178,7 +178,7 @@ fn shifts_and_drawer_find_out_before_they_repeat() {
 
 #[test]
 fn a_stray_shift_of_the_device_is_closed_first() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         let mut device = Shtrih::new(shop.emulator.connector());
         device.open_shift("").await.expect("a shift of somebody");
@@ -191,7 +191,7 @@ fn a_stray_shift_of_the_device_is_closed_first() {
 
 #[test]
 fn a_journal_that_begins_before_the_first_shift_goes_on() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         let mut device = Shtrih::new(shop.emulator.connector());
         device.open_shift("").await.expect("a shift of somebody");
@@ -217,7 +217,7 @@ async fn disk(counter: &Counter, refuses: bool) {
 
 #[test]
 fn a_disk_that_refuses_changes_nothing() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "COFFEE").await;
@@ -236,7 +236,7 @@ fn a_disk_that_refuses_changes_nothing() {
 
 #[test]
 fn a_changed_entry_of_the_journal_is_named() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sale(&[("1", "MILK")], "89.90").await;
@@ -265,7 +265,7 @@ async fn allow(counter: &Counter) {
 
 #[test]
 fn a_document_whose_proof_could_not_be_stored_is_found_again() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "COFFEE").await;
@@ -281,7 +281,7 @@ fn a_document_whose_proof_could_not_be_stored_is_found_again() {
 
 #[test]
 fn a_commit_of_unknown_outcome_ends_the_till_and_the_next_one_reads_the_truth() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         forbid(counter, "receipt_opened", true).await;
@@ -301,7 +301,7 @@ fn a_commit_of_unknown_outcome_ends_the_till_and_the_next_one_reads_the_truth() 
 
 #[test]
 fn a_shift_and_a_drawer_movement_survive_a_power_cut_behind_the_device() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     let put = TillCommand::MoveCash { kind: CashKind::Loan, amount: money("5.00"), reason: "change".to_owned() };
     let close = close_shift("105.00");
     let open =

@@ -15,7 +15,7 @@ use messages::v1::till::{PromptAnswer, TillCommand};
 use messages::v1::view::FiscalWarning;
 
 use crate::accounts::{gift, with_accounts};
-use crate::shop::{Counter, Shop, approve, closed, money, number, pay, percent, sell};
+use crate::shop::{Counter, TillRig, approve, closed, money, number, pay, percent, sell};
 
 const WATER: &str = "010460000000008421A1\u{1d}93abcd";
 const JUICE: &str = "010460000000014521B1\u{1d}93abcd";
@@ -25,7 +25,7 @@ const PREPAID: usize = 13;
 const CREDIT: usize = 14;
 const CALCULATED_BASE_RATE: u8 = 4;
 
-fn last(shop: &Shop) -> StoredDocument {
+fn last(shop: &TillRig) -> StoredDocument {
     shop.fiscal_receipts().pop().expect("a fiscal receipt")
 }
 
@@ -51,7 +51,7 @@ async fn place_in_russia(counter: &Counter) {
 
 #[test]
 fn a_gift_card_is_an_advance_when_sold_and_prepaid_money_when_spent() {
-    let shop = with_accounts(Shop::new());
+    let shop = with_accounts(TillRig::new());
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.asked(sell("1", "GIFTCARD")).await;
@@ -70,7 +70,7 @@ fn a_gift_card_is_an_advance_when_sold_and_prepaid_money_when_spent() {
 
 #[test]
 fn services_and_excise_goods_are_called_so() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.put_item(&Item { service: true, ..counter.item("BAG").await }).await;
         for code in ["BATT", "JUICE"] {
@@ -86,7 +86,7 @@ fn services_and_excise_goods_are_called_so() {
 
 #[test]
 fn a_sale_on_credit_is_not_paid_in_full() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.run(async |counter| {
         counter.open_shift_as("1", "1111", "0.00").await;
         counter.sell("1", "COFFEE").await;
@@ -103,7 +103,7 @@ fn a_sale_on_credit_is_not_paid_in_full() {
 
 #[test]
 fn a_free_marked_unit_is_reported_as_sold() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.run(async |counter| {
         counter.open_shift_as("1", "1111", "0.00").await;
         counter.scan(WATER).await;
@@ -125,7 +125,7 @@ fn a_free_marked_unit_is_reported_as_sold() {
 
 #[test]
 fn the_buyer_is_named_on_one_receipt() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         place_in_russia(counter).await;
         counter.open_shift("0.00").await;
@@ -150,7 +150,7 @@ fn the_buyer_is_named_on_one_receipt() {
 
 #[test]
 fn the_cashier_is_named_with_a_tax_number() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.run(async |counter| {
         let known = counter.catalogue.operator(&number("8")).await.expect("a catalogue").expect("a cashier");
         let cashier = Operator { tax_number: Some("500100732259".to_owned()), ..known };
@@ -164,7 +164,7 @@ fn the_cashier_is_named_with_a_tax_number() {
 
 #[test]
 fn a_correction_needs_a_supervisor_asks_no_terminal_and_is_made_once() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;
         counter.sell("1", "COFFEE").await;
@@ -188,9 +188,9 @@ fn a_correction_needs_a_supervisor_asks_no_terminal_and_is_made_once() {
 
 #[test]
 fn a_registrar_that_is_going_to_block_is_found_out_early() {
-    let mut shop = Shop::new();
+    let mut shop = TillRig::new();
     shop.settings.fiscal_light = till::FiscalLight::Checked;
-    let warnings_after_start = |shop: &Shop| {
+    let warnings_after_start = |shop: &TillRig| {
         shop.run(async |counter| {
             counter.give(TillCommand::ListReceipts).await;
             counter.view().await.fiscal_warnings
@@ -208,7 +208,7 @@ fn a_registrar_that_is_going_to_block_is_found_out_early() {
 
 #[test]
 fn the_return_of_a_known_sale_is_never_a_correction() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "COFFEE").await;
@@ -221,7 +221,7 @@ fn the_return_of_a_known_sale_is_never_a_correction() {
 
 #[test]
 fn a_corrected_tender_keeps_the_buyer() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "COFFEE").await;
@@ -236,7 +236,7 @@ fn a_corrected_tender_keeps_the_buyer() {
 
 #[test]
 fn no_money_is_taken_once_the_shift_of_the_registrar_has_expired() {
-    let mut shop = Shop::new();
+    let mut shop = TillRig::new();
     shop.settings.fiscal_light = till::FiscalLight::Checked;
     shop.run(async |counter| counter.open_shift("0.00").await);
     shop.emulator.advance(chrono::TimeDelta::hours(25));

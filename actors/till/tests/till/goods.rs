@@ -6,14 +6,14 @@ use emulators::fault::InjectedFault;
 use messages::v1::document::AuditKind;
 use messages::v1::till::{PromptAnswer, TillCommand, TillPrompt};
 
-use crate::shop::{Shop, approve, closed, money, pay, percent, quantity, scan, sell, time, void};
+use crate::shop::{TillRig, approve, closed, money, pay, percent, quantity, scan, sell, time, void};
 
 const OLD_ENOUGH: TillCommand = TillCommand::Answer(PromptAnswer::OldEnough(true));
 const TOO_YOUNG: TillCommand = TillCommand::Answer(PromptAnswer::OldEnough(false));
 
 #[test]
 fn age_is_asked_once_a_receipt() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "MILK").await;
@@ -40,7 +40,7 @@ fn age_is_asked_once_a_receipt() {
 
 #[test]
 fn forbidden_hours_hold_at_the_line_and_at_the_payment() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.clock.set(time("2026-03-02T21:59:00+03:00"));
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;
@@ -64,7 +64,7 @@ fn forbidden_hours_hold_at_the_line_and_at_the_payment() {
 
 #[test]
 fn the_scale_gives_the_net_weight() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         let weigh =
@@ -114,7 +114,7 @@ fn the_scale_gives_the_net_weight() {
 
 #[test]
 fn a_till_without_devices_says_so() {
-    let mut shop = Shop::new();
+    let mut shop = TillRig::new();
     shop.bare = true;
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -131,7 +131,7 @@ fn a_till_without_devices_says_so() {
 
 #[test]
 fn a_deposit_follows_its_goods() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("3", "COLA").await;
@@ -154,7 +154,7 @@ fn a_deposit_follows_its_goods() {
 
 #[test]
 fn the_last_item_again() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         assert_eq!(counter.refused(TillCommand::RepeatLast).await, "nothing_to_repeat");
@@ -176,7 +176,7 @@ fn the_last_item_again() {
 
 #[test]
 fn a_price_check_sells_nothing() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         let check = |data: &str| TillCommand::CheckPrice { data: data.to_owned() };
@@ -193,7 +193,7 @@ fn a_price_check_sells_nothing() {
 
 #[test]
 fn a_customer_is_known_by_number_or_card() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         let customer = |number: &str| TillCommand::Customer { number: number.to_owned() };

@@ -9,12 +9,12 @@ use messages::v1::settings::Loyalty;
 
 use crate::accounts::{CARD, card, known, programme, settle, with_accounts};
 use crate::shop::accounts::Card;
-use crate::shop::{Counter, Shop, back, closed, money};
+use crate::shop::{Counter, TillRig, back, closed, money};
 
 const FRIEND: u64 = 77;
 
 /// Two points for every receipt, once in 300 days; thanks for a friend; twelve points a day at most.
-fn published(shop: Shop, knows: impl FnOnce(&mut Card)) -> Shop {
+fn published(shop: TillRig, knows: impl FnOnce(&mut Card)) -> TillRig {
     let plain = programme();
     let like = |name: &str, campaign, give| EarnRule { name: name.to_owned(), campaign, give, ..plain.earn[0].clone() };
     let gift = EarnRule { again_after_days: 300, ..like("gift", 2, EarnFormula::Receipt { points: money("2") }) };
@@ -50,7 +50,7 @@ fn gave(receipt: &Receipt) -> String {
 }
 
 fn check(knows: impl FnOnce(&mut Card, NaiveDate), goods: &str, expected: &str) {
-    let shop = with_accounts(Shop::new());
+    let shop = with_accounts(TillRig::new());
     let day = shop.clock.now().date_naive();
     let shop = published(shop, |card| knows(card, day));
     shop.run(async |counter| {
@@ -85,7 +85,7 @@ fn thanks_for_a_friend_are_given_once_and_taken_back_only_with_the_purchase() {
     check(|card, _| card.referred_by = Some(FRIEND), "MILK", "base 8.00 to 5, gift 2.00 to 5");
     check(|card, _| card.first_purchase = true, "MILK", "base 8.00 to 5, gift 2.00 to 5");
     let shop =
-        published(with_accounts(Shop::new()), |card| (card.referred_by, card.first_purchase) = (Some(FRIEND), true));
+        published(with_accounts(TillRig::new()), |card| (card.referred_by, card.first_purchase) = (Some(FRIEND), true));
     shop.run(async |counter| {
         counter.open_shift("100.00").await;
         counter.sell("1", "MILK").await;

@@ -9,10 +9,10 @@ use messages::v1::settings::Loyalty;
 use messages::v1::till::{PromptAnswer, TillCommand};
 
 use crate::accounts::{burn, card, programme, with_accounts};
-use crate::shop::{Counter, Shop, approve, back, close_shift, closed, money, number, pay, sell};
+use crate::shop::{Counter, TillRig, approve, back, close_shift, closed, money, number, pay, sell};
 
-fn limited(cashier: CashierLimits) -> Shop {
-    let shop = with_accounts(Shop::staffed());
+fn limited(cashier: CashierLimits) -> TillRig {
+    let shop = with_accounts(TillRig::staffed());
     shop.set(&Loyalty { programmes: vec![programme()], cashier, ..Loyalty::default() });
     shop
 }

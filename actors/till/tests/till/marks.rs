@@ -6,7 +6,7 @@ use domain::tender::TenderKind;
 use messages::v1::till::{PromptAnswer, TillCommand, TillPrompt};
 use uuid::Uuid;
 
-use crate::shop::{Above, Counter, Shop, back, closed, money, quantity, scan, sell, void};
+use crate::shop::{Above, Counter, TillRig, back, closed, money, quantity, scan, sell, void};
 
 /// The code of a unit of WATER, with a separator as scanners write it.
 fn water(serial: &str, separator: &str) -> String {
@@ -23,7 +23,7 @@ async fn asks_mark(counter: &Counter, command: TillCommand) {
 
 #[test]
 fn a_unit_is_sold_once() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.give(scan(&water("A1", "\u{1d}"))).await;
@@ -55,7 +55,7 @@ fn a_unit_is_sold_once() {
 
 #[test]
 fn a_plain_barcode_asks_for_the_unit() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         asks_mark(counter, scan("4600000000084")).await;
@@ -79,7 +79,7 @@ fn a_plain_barcode_asks_for_the_unit() {
 
 #[test]
 fn a_unit_is_voided_by_its_own_code() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.give(scan(&water("A1", "~1"))).await;
@@ -100,7 +100,7 @@ fn a_unit_is_voided_by_its_own_code() {
 
 #[test]
 fn the_store_knows_of_other_tills() {
-    let mut shop = Shop::new();
+    let mut shop = TillRig::new();
     let upstream = Above::default();
     upstream.knows().marks.insert("010460000000008421A1".to_owned(), ReceiptId(Uuid::from_u128(7)));
     shop.upstream = Some(upstream.clone());
@@ -122,7 +122,7 @@ fn the_store_knows_of_other_tills() {
 
 #[test]
 fn a_silent_store_stops_marked_goods_after_three_days() {
-    let mut shop = Shop::new();
+    let mut shop = TillRig::new();
     let upstream = Above::default();
     shop.upstream = Some(upstream.clone());
     shop.run(async |counter| {

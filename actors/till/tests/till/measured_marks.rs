@@ -5,14 +5,14 @@ use domain::tender::TenderKind::Cash;
 use messages::v1::catalogue::Item;
 use messages::v1::till::{PromptAnswer, TillCommand, TillPrompt};
 
-use crate::shop::{Counter, Shop, back, closed, money, park, quantity, recall, scan, sell};
+use crate::shop::{Counter, TillRig, back, closed, money, park, quantity, recall, scan, sell};
 
 const CHEESE: &str = "0104607004890680215jcmHz\u{1d}938p9E\u{1d}3103000353";
 const KEG: &str = "010460000000009121keg0001\u{1d}93abcd";
 
 /// These tests are about the receipt, so no fiscal device has a say.
-fn shop() -> Shop {
-    let mut shop = Shop::new();
+fn shop() -> TillRig {
+    let mut shop = TillRig::new();
     shop.has_fiscal_device = false;
     shop
 }

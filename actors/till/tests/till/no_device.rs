@@ -21,12 +21,12 @@ use messages::v1::view::{PrinterShown, TillMode};
 use till::{FiscalLight, RemoteOrder, SagaStep};
 
 use crate::crashes::dying_at;
-use crate::shop::{Counter, Shop, back, close_shift, closed, money, pay, sell};
+use crate::shop::{Counter, TillRig, back, close_shift, closed, money, pay, sell};
 
 const CUT: &str = "----8<----";
 
-fn shop() -> Shop {
-    let mut shop = Shop::new();
+fn shop() -> TillRig {
+    let mut shop = TillRig::new();
     shop.has_fiscal_device = false;
     shop
 }
@@ -66,7 +66,7 @@ async fn eventually<T>(what: &str, mut look: impl AsyncFnMut() -> Option<T>) -> 
 }
 
 /// Waits for a piece of paper and tears it off. Gaps between columns are one space.
-async fn slip(shop: &Shop) -> Vec<String> {
+async fn slip(shop: &TillRig) -> Vec<String> {
     let is_cut = |paper: &Vec<String>| paper.last().is_some_and(|line| line == CUT);
     let paper = eventually("a cut", async || Some(shop.printer.paper()).filter(is_cut)).await;
     shop.printer.tear_off();
@@ -334,7 +334,7 @@ fn a_receipt_that_waits_for_a_removed_device_is_closed() {
 
 #[test]
 fn paper_of_the_emulated_device_has_no_fiscal_data() {
-    let mut shop = Shop::new();
+    let mut shop = TillRig::new();
     shop.settings.fiscal_light = FiscalLight::NoDevice;
     shop.set(&ReceiptText { print_sales: true, language: "en".to_owned(), ..ReceiptText::default() });
     shop.run(async |counter| {

@@ -8,13 +8,13 @@ use messages::v1::document::AuditKind;
 use messages::v1::till::TillCommand;
 use messages::v1::view::TillMode;
 
-use crate::shop::{Counter, Shop, approve, closed, money, number, pay, sell};
+use crate::shop::{Counter, TillRig, approve, closed, money, number, pay, sell};
 
 const LAST: TillCommand = TillCommand::Reprint { sequence: None };
 
 #[test]
 fn a_copy_says_so_and_is_counted() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         assert_eq!(counter.refused(LAST).await, "nothing_to_print");
@@ -69,7 +69,7 @@ async fn play(counter: &Counter) {
 
 #[test]
 fn training_leaves_nothing() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;
         counter.sell("1", "MILK").await;
@@ -106,7 +106,7 @@ fn training_leaves_nothing() {
 
 #[test]
 fn a_till_that_dies_in_training_comes_back_real() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;
         counter.give(TillCommand::Train { on: true }).await;
@@ -123,7 +123,7 @@ fn a_till_that_dies_in_training_comes_back_real() {
 
 #[test]
 fn training_needs_its_right() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     let mut roles = messages::v1::settings::Roles::default();
     let mut cashier = domain::rights::Permissions::cashier();
     cashier.rights.remove(&domain::rights::TillRight::Train);

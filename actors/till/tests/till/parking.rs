@@ -5,7 +5,7 @@ use messages::v1::receipt::Receipt;
 use messages::v1::settings::SaleRules;
 use messages::v1::till::{PromptAnswer, TillCommand};
 
-use crate::shop::{Above, Counter, Shop, closed, money, percent, quantity, scan, sell, void};
+use crate::shop::{Above, Counter, TillRig, closed, money, percent, quantity, scan, sell, void};
 
 fn park(name: &str) -> TillCommand {
     TillCommand::Park { name: name.to_owned() }
@@ -24,7 +24,7 @@ fn recall(receipt: &Receipt) -> TillCommand {
 
 #[test]
 fn a_till_takes_up_its_own_without_a_store() {
-    let mut shop = Shop::new();
+    let mut shop = TillRig::new();
     let upstream = Above::default();
     upstream.knows().no_line = true;
     shop.upstream = Some(upstream);
@@ -71,7 +71,7 @@ fn a_till_takes_up_its_own_without_a_store() {
 
 #[test]
 fn the_store_gives_each_to_one_till_once() {
-    let other = Shop::new();
+    let other = TillRig::new();
     let theirs = other.run(async |counter| {
         counter.open_shift("0.00").await;
         let mut theirs = parked(counter, "COFFEE").await;
@@ -79,7 +79,7 @@ fn the_store_gives_each_to_one_till_once() {
         theirs
     });
     let gone = Receipt { uid: domain::ids::ReceiptId(uuid::Uuid::from_u128(1)), ..theirs.clone() };
-    let mut shop = Shop::new();
+    let mut shop = TillRig::new();
     let upstream = Above::default();
     upstream.knows().parked = vec![(theirs.clone(), None), (gone.clone(), Some(TillId(3)))];
     shop.upstream = Some(upstream.clone());
@@ -109,7 +109,7 @@ fn the_store_gives_each_to_one_till_once() {
 #[test]
 fn prices_are_those_of_now_unless_the_shop_keeps_them() {
     for keep in [false, true] {
-        let shop = Shop::new();
+        let shop = TillRig::new();
         shop.set(&SaleRules { parked_keep_prices: keep, ..SaleRules::default() });
         shop.run(async |counter| {
             counter.open_shift("0.00").await;
@@ -143,7 +143,7 @@ fn prices_are_those_of_now_unless_the_shop_keeps_them() {
 #[test]
 fn marked_units_are_free_while_their_receipt_waits() {
     let water = |serial: &str| scan(&format!("010460000000008421{serial}~193abcd"));
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.give(water("A1")).await;
@@ -166,7 +166,7 @@ fn marked_units_are_free_while_their_receipt_waits() {
 
 #[test]
 fn what_is_begun_to_be_paid_or_comes_back_is_not_parked() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("500.00").await;
         counter.sell("2", "MILK").await;

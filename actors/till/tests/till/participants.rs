@@ -14,7 +14,7 @@ use messages::v1::till::{OpenCheck, TillCommand, TillError};
 use till::{HookResult, JournalRecord, Participant, ReceiptHook, SagaStep, TillState};
 
 use crate::accounts::until;
-use crate::shop::{Counter, Shop, close_shift, closed, money, pay, scan, void};
+use crate::shop::{Counter, TillRig, close_shift, closed, money, pay, scan, void};
 
 /// What a shop's other system keeps; it outlives the till.
 #[derive(Clone, Default)]
@@ -144,7 +144,7 @@ fn ticket(seat: &str) -> NewLine {
     }
 }
 
-fn with_hall(mut shop: Shop) -> (Shop, Hall) {
+fn with_hall(mut shop: TillRig) -> (TillRig, Hall) {
     let hall = Hall::default();
     let made = hall.clone();
     shop.participants = vec![Arc::new(move || Box::new(made.clone()))];
@@ -157,7 +157,7 @@ async fn until_it_is(hall: &Hall, seat: &str, state: ClaimState) {
 
 #[test]
 fn a_hall_sells_each_seat_once_and_two_for_less() {
-    let (shop, hall) = with_hall(Shop::new());
+    let (shop, hall) = with_hall(TillRig::new());
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         let first = counter.scan("SEAT-7").await;
@@ -181,7 +181,7 @@ fn a_hall_sells_each_seat_once_and_two_for_less() {
 
 #[test]
 fn seats_of_a_receipt_that_is_given_up_are_free_again() {
-    let (shop, hall) = with_hall(Shop::new());
+    let (shop, hall) = with_hall(TillRig::new());
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.scan("SEAT-7").await;
@@ -199,7 +199,7 @@ fn seats_of_a_receipt_that_is_given_up_are_free_again() {
 
 #[test]
 fn a_hall_hears_after_a_power_cut_how_a_receipt_ended() {
-    let cut = |at: SagaStep| Shop::dying(Arc::new(move |step| assert!(step != at, "power cut at {at:?}")));
+    let cut = |at: SagaStep| TillRig::dying(Arc::new(move |step| assert!(step != at, "power cut at {at:?}")));
     let (mut shop, hall) = with_hall(cut(SagaStep::Closed));
     let sell = async |counter: &Counter| {
         counter.open_shift("0.00").await;
@@ -215,7 +215,7 @@ fn a_hall_hears_after_a_power_cut_how_a_receipt_ended() {
 #[test]
 fn unpaid_orders_are_on_the_paper_of_x_and_z_reports_with_and_without_a_fiscal_device() {
     for has_fiscal_device in [true, false] {
-        let (mut shop, _) = with_hall(Shop::new());
+        let (mut shop, _) = with_hall(TillRig::new());
         shop.has_fiscal_device = has_fiscal_device;
         shop.run(async |counter| {
             counter.open_shift("0.00").await;

@@ -5,9 +5,9 @@ use messages::v1::document::AuditKind;
 use messages::v1::till::TillCommand;
 use messages::v1::view::TillMode;
 
-use crate::shop::{Counter, Shop, approve, number, sell, sign_on};
+use crate::shop::{Counter, TillRig, approve, number, sell, sign_on};
 
-async fn wrong(counter: &Counter, shop: &Shop, times: usize) {
+async fn wrong(counter: &Counter, shop: &TillRig, times: usize) {
     for _ in 0..times {
         assert_eq!(counter.refused(sign_on("8", "0000")).await, "wrong_pin");
         shop.later(TimeDelta::seconds(301));
@@ -16,7 +16,7 @@ async fn wrong(counter: &Counter, shop: &Shop, times: usize) {
 
 #[test]
 fn wrong_pins_slow_down_then_block_until_a_supervisor_helps() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.run(async |counter| {
         counter.open_shift_as("9", "9999", "0.00").await;
         for _ in 0..3 {
@@ -51,7 +51,7 @@ fn wrong_pins_slow_down_then_block_until_a_supervisor_helps() {
 
 #[test]
 fn a_supervisor_who_approves_with_the_right_pin_begins_anew() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;
         for _ in 0..5 {
@@ -67,7 +67,7 @@ fn a_supervisor_who_approves_with_the_right_pin_begins_anew() {
 
 #[test]
 fn a_card_signs_on_and_approves() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.run(async |counter| {
         assert_eq!(counter.refused(sign_on("CARD-OF-6", "")).await, "unknown_operator");
         counter.open_shift_as("CARD-OF-5", "", "0.00").await;
@@ -82,7 +82,7 @@ fn a_card_signs_on_and_approves() {
 
 #[test]
 fn a_locked_till_keeps_its_receipt_for_its_operator_or_a_supervisor() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;
         counter.sell("1", "MILK").await;
@@ -112,7 +112,7 @@ fn a_locked_till_keeps_its_receipt_for_its_operator_or_a_supervisor() {
 
 #[test]
 fn a_blocked_operator_is_helped_at_his_locked_till() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;
         counter.sell("1", "MILK").await;
@@ -126,7 +126,7 @@ fn a_blocked_operator_is_helped_at_his_locked_till() {
 
 #[test]
 fn cashiers_change_between_receipts() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;
         counter.sell("1", "MILK").await;

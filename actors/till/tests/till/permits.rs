@@ -7,14 +7,14 @@ use emulators::permits::{PermitsHandle, SystemMode, UnitState};
 use messages::v1::receipt::ReceiptLine;
 use messages::v1::till::TillCommand;
 
-use crate::shop::{FiscalTap, Shop, back, closed, park, percent, recall, scan};
+use crate::shop::{FiscalTap, TillRig, back, closed, park, percent, recall, scan};
 
 fn water(serial: &str) -> String {
     format!("010460000000008421{serial}\u{1d}93abcd")
 }
 
-fn shop(system: &PermitsHandle) -> Shop {
-    let mut shop = Shop::new();
+fn shop(system: &PermitsHandle) -> TillRig {
+    let mut shop = TillRig::new();
     shop.permits = Some(system.clone());
     shop
 }

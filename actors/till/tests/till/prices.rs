@@ -7,7 +7,7 @@ use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::Item;
 use messages::v1::till::TillCommand;
 
-use crate::shop::{Counter, Shop, back, closed, money, pay, quantity, sell};
+use crate::shop::{Counter, TillRig, back, closed, money, pay, quantity, sell};
 
 async fn put_fine(counter: &Counter, code: &str, price: &str) {
     let price = price.parse().expect("a price");
@@ -16,7 +16,7 @@ async fn put_fine(counter: &Counter, code: &str, price: &str) {
 
 #[test]
 fn a_price_with_three_decimals_is_multiplied_before_it_is_rounded() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         put_fine(counter, "APPLE", "1.799").await;
@@ -47,7 +47,7 @@ fn a_till_that_reads_prices_as_money_refuses_one_with_three_decimals() {
     }
     assert_eq!(body("89.90"), to_body(&money("89.90")));
     let misread: Money = from_body(&body("1.799")).expect("the row can be read");
-    Shop::new().run(async |counter| {
+    TillRig::new().run(async |counter| {
         counter.open_shift("0.00").await;
         counter.put_item(&Item { price: misread.into(), ..counter.item("BAG").await }).await;
         assert_eq!(counter.refused(sell("1", "BAG")).await, "amount_negative");
@@ -56,7 +56,7 @@ fn a_till_that_reads_prices_as_money_refuses_one_with_three_decimals() {
 
 #[test]
 fn a_cashier_buys_back_only_items_that_allow_it() {
-    Shop::staffed().run(async |counter| {
+    TillRig::staffed().run(async |counter| {
         counter.open_shift_as("8", "4321", "500.00").await;
         counter.put_item(&Item { buy_back: true, ..counter.item("BOTTLE").await }).await;
         counter.give(TillCommand::ToggleReturn).await;
@@ -79,7 +79,7 @@ fn a_cashier_buys_back_only_items_that_allow_it() {
 
 #[test]
 fn bottles_are_set_off_against_the_open_sale() {
-    Shop::staffed().run(async |counter| {
+    TillRig::staffed().run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;
         counter.put_item(&Item { buy_back: true, ..counter.item("BOTTLE").await }).await;
         let vat = "13".parse().expect("a rate");

@@ -14,7 +14,7 @@ use messages::v1::view::TillMode;
 use till::SagaStep;
 
 use crate::agreement::agree;
-use crate::shop::{Counter, Shop, back, close_shift, number, pay, percent, quantity, sell};
+use crate::shop::{Counter, TillRig, back, close_shift, number, pay, percent, quantity, sell};
 
 /// A failure names its seed: `TILL_SEED=7 cargo test --workspace --test till random` is the same again.
 const SHIFTS: usize = 30;
@@ -48,7 +48,7 @@ impl Dice {
 }
 
 struct Story<'a> {
-    shop: &'a Shop,
+    shop: &'a TillRig,
     dice: Dice,
     /// Where the next power cut is.
     cut: Arc<Mutex<Option<SagaStep>>>,
@@ -68,7 +68,7 @@ fn thirty_random_shifts_agree_everywhere() {
     println!("seed {seed}");
     let cut: Arc<Mutex<Option<SagaStep>>> = Arc::default();
     let hook = cut.clone();
-    let shop = Shop::dying(Arc::new(move |step| {
+    let shop = TillRig::dying(Arc::new(move |step| {
         let mut cut = hook.lock().expect("nobody fails while he holds it");
         if *cut == Some(step) {
             *cut = None;

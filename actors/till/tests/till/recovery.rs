@@ -8,11 +8,11 @@ use messages::v1::receipt::Receipt;
 use till::TillRestore;
 use uuid::Uuid;
 
-use crate::shop::Shop;
+use crate::shop::TillRig;
 
 #[test]
 fn a_receipt_of_a_copy_comes_back_unless_its_number_was_used_here() {
-    Shop::staffed().run(async |counter| {
+    TillRig::staffed().run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;
         let own = counter.sale(&[("1", "MILK")], "89.90").await;
         let restore = async |sequence| {

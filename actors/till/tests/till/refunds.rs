@@ -11,7 +11,7 @@ use messages::v1::receipt::FoundReceipt;
 use messages::v1::settings::{CashRules, SaleRules};
 use messages::v1::till::{ItemChoice, TillCommand};
 
-use crate::shop::{Above, Shop, approve, back, closed, money, pay, percent, quantity, sell};
+use crate::shop::{Above, TillRig, approve, back, closed, money, pay, percent, quantity, sell};
 use crate::terminals::net;
 
 fn find(text: &str) -> TillCommand {
@@ -20,7 +20,7 @@ fn find(text: &str) -> TillCommand {
 
 #[test]
 fn a_sale_is_found_by_number_uid_or_qr_code() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         let sale = counter.sale(&[("3", "CHOC")], "400.00").await;
@@ -42,13 +42,13 @@ fn a_sale_is_found_by_number_uid_or_qr_code() {
 
 #[test]
 fn a_sale_of_another_store_needs_the_head_office() {
-    let other = Shop::new();
+    let other = TillRig::new();
     let mut sale = other.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sale(&[("1", "COFFEE")], "349.00").await
     });
     sale.store = domain::ids::StoreId::new("S2").expect("a code");
-    let mut shop = Shop::staffed();
+    let mut shop = TillRig::staffed();
     let upstream = Above::default();
     upstream.knows().sales.push(FoundReceipt { receipt: sale.clone(), returned: Vec::new() });
     shop.upstream = Some(upstream.clone());
@@ -74,7 +74,7 @@ fn a_sale_of_another_store_needs_the_head_office() {
 
 #[test]
 fn a_cards_money_goes_back_to_it() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "1000.00").await;
         counter.sell("2", "COFFEE").await;
@@ -103,7 +103,7 @@ fn a_cards_money_goes_back_to_it() {
 
 #[test]
 fn a_mixed_sale_goes_back_as_it_was_paid() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;
         counter.sell("2", "COFFEE").await;
@@ -119,7 +119,7 @@ fn a_mixed_sale_goes_back_as_it_was_paid() {
 
 #[test]
 fn a_discount_comes_back_with_its_line() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("3", "CHOC").await;
@@ -137,7 +137,7 @@ fn a_discount_comes_back_with_its_line() {
 
 #[test]
 fn a_sale_may_be_too_old_to_come_back() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.set(&SaleRules { return_days_max: 14, ..SaleRules::default() });
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -156,7 +156,7 @@ fn a_sale_may_be_too_old_to_come_back() {
 
 #[test]
 fn without_a_receipt_by_right_within_a_limit_at_the_lowest_price() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "9000.00").await;
         counter.give(TillCommand::ToggleReturn).await;
@@ -190,7 +190,7 @@ fn without_a_receipt_by_right_within_a_limit_at_the_lowest_price() {
 #[test]
 fn cash_is_rounded_and_comes_back_as_it_was_paid() {
     let rules = |round| CashRules { round_to: money("1.00"), round, ..CashRules::default() };
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.set(&rules(RoundingDirection::Down));
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -215,7 +215,7 @@ fn cash_is_rounded_and_comes_back_as_it_was_paid() {
         assert_eq!((sale.total, sale.rounding), (money("89.50"), money("-0.40")));
         counter.verify().await;
     });
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.set(&rules(RoundingDirection::Up));
     shop.run(async |counter| {
         counter.open_shift("0.00").await;

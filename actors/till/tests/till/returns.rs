@@ -7,11 +7,11 @@ use domain::tender::TenderKind::Cash;
 use messages::v1::receipt::{FoundReceipt, ReturnedLine};
 use messages::v1::till::TillCommand;
 
-use crate::shop::{Above, Shop, back, closed, money, pay, quantity, sell, vat};
+use crate::shop::{Above, TillRig, back, closed, money, pay, quantity, sell, vat};
 
 #[test]
 fn no_more_comes_back_than_was_sold() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         let sale = counter.sale(&[("3", "CHOC"), ("1", "MILK")], "500.00").await;
@@ -37,7 +37,7 @@ fn no_more_comes_back_than_was_sold() {
 
 #[test]
 fn return_without_receipt() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("300.00").await;
         counter.give(TillCommand::ToggleReturn).await;
@@ -57,7 +57,7 @@ fn return_without_receipt() {
 
 #[test]
 fn a_return_refunds_the_vat_of_its_sale() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         let open_price = |vat: &str| TillCommand::Sell {
@@ -75,14 +75,14 @@ fn a_return_refunds_the_vat_of_its_sale() {
 
 #[test]
 fn goods_of_another_till_are_found_at_the_store() {
-    let other = Shop::new();
+    let other = TillRig::new();
     let sale = other.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sale(&[("3", "CHOC")], "500.00").await
     });
     let by = ReceiptId(uuid::Uuid::from_u128(9));
     let returned = vec![ReturnedLine { line: 1, quantity: quantity("1"), by }];
-    let mut shop = Shop::new();
+    let mut shop = TillRig::new();
     let upstream = Above::default();
     upstream.knows().sales.push(FoundReceipt { receipt: sale.clone(), returned });
     shop.upstream = Some(upstream);
@@ -97,7 +97,7 @@ fn goods_of_another_till_are_found_at_the_store() {
         assert_eq!(counter.refused(back(sale.uid, &[], Cash)).await, "nothing_left");
     });
 
-    let mut cut_off = Shop::new();
+    let mut cut_off = TillRig::new();
     let upstream = Above::default();
     upstream.knows().no_line = true;
     cut_off.upstream = Some(upstream);

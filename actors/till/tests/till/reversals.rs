@@ -10,13 +10,13 @@ use messages::v1::till::TillCommand;
 use messages::v1::view::TillMode;
 use till::SagaStep;
 
-use crate::shop::{Counter, Shop, back, closed, money, pay};
+use crate::shop::{Counter, TillRig, back, closed, money, pay};
 use crate::terminals::net;
 
 /// A shop whose node dies when it reaches `step` for the `time`th time.
-fn dying_at(step: SagaStep, time: u32) -> Shop {
+fn dying_at(step: SagaStep, time: u32) -> TillRig {
     let reached = AtomicU32::new(0);
-    Shop::dying(Arc::new(move |now| {
+    TillRig::dying(Arc::new(move |now| {
         if now == step && reached.fetch_add(1, Ordering::SeqCst) + 1 == time {
             panic!("power cut at {step:?}");
         }
@@ -104,7 +104,7 @@ fn a_cut_while_goods_are_refunded() {
 
 #[test]
 fn a_lost_answer_of_a_part_that_goes_back() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     let take_out = async |counter: &Counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "COFFEE").await;

@@ -11,10 +11,10 @@ use messages::v1::settings::Roles;
 use messages::v1::till::{ItemChoice, PromptAnswer, TillCommand};
 use till::JournalRecord;
 
-use crate::shop::{Counter, Shop, approve, closed, money, number, pay, percent, quantity, scan, void};
+use crate::shop::{Counter, TillRig, approve, closed, money, number, pay, percent, quantity, scan, void};
 
-fn staffed() -> Shop {
-    Shop::staffed()
+fn staffed() -> TillRig {
+    TillRig::staffed()
 }
 
 async fn open(counter: &Counter) {

@@ -9,11 +9,11 @@ use messages::v1::settings::TaxRules;
 use messages::v1::till::{CountedCash, TillCommand, WholeLine, WholeReceipt};
 use messages::v1::view::TillMode;
 
-use crate::shop::{Shop, close_shift, closed, money, number, pay, quantity, sell, vat};
+use crate::shop::{TillRig, close_shift, closed, money, number, pay, quantity, sell, vat};
 
 #[test]
 fn a_cash_sale_is_fiscalised_and_opens_the_drawer() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("1000.00").await;
         counter.give(TillCommand::Scan { data: "4600000000015".to_owned(), quantity: Some(quantity("2")) }).await;
@@ -33,7 +33,7 @@ fn a_cash_sale_is_fiscalised_and_opens_the_drawer() {
 
 #[test]
 fn vat_of_a_group() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.set(&TaxRules { vat_rounding: domain::receipt::VatRounding::Group, ..TaxRules::default() });
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -44,7 +44,7 @@ fn vat_of_a_group() {
 
 #[test]
 fn a_changed_quantity_changes_the_total_and_is_journalled() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("3", "CHOC").await;
@@ -59,7 +59,7 @@ fn a_changed_quantity_changes_the_total_and_is_journalled() {
 
 #[test]
 fn a_weight_barcode_gives_the_quantity() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.scan("2200123012500").await;
@@ -70,7 +70,7 @@ fn a_weight_barcode_gives_the_quantity() {
 
 #[test]
 fn bad_check_digit() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "MILK").await;
@@ -85,7 +85,7 @@ fn bad_check_digit() {
 
 #[test]
 fn price_barcode_keeps_its_sum() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.scan("2400456356122").await;
@@ -99,7 +99,7 @@ fn price_barcode_keeps_its_sum() {
 
 #[test]
 fn a_voided_line_stays_on_the_receipt_and_leaves_its_total() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         for (amount, code) in [("2", "MILK"), ("1", "BREAD"), ("1", "BAG")] {
@@ -121,7 +121,7 @@ fn a_voided_line_stays_on_the_receipt_and_leaves_its_total() {
 
 #[test]
 fn cancel_spends_the_number() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         for (amount, code) in [("2", "MILK"), ("1", "BREAD"), ("1", "BAG")] {
@@ -140,7 +140,7 @@ fn cancel_spends_the_number() {
 
 #[test]
 fn paying_twice_makes_one_receipt() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "COFFEE").await;
@@ -155,7 +155,7 @@ fn paying_twice_makes_one_receipt() {
 
 #[test]
 fn card_gives_no_change() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("4", "COFFEE").await;
@@ -171,7 +171,7 @@ fn card_gives_no_change() {
 
 #[test]
 fn the_cash_count_follows_sales_returns_and_pickups() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("5000.00").await;
         let whole = |kind, price: &str| {
@@ -216,7 +216,7 @@ fn the_cash_count_follows_sales_returns_and_pickups() {
 
 #[test]
 fn a_shift_of_more_than_a_day_only_closes() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "MILK").await;
@@ -231,7 +231,7 @@ fn a_shift_of_more_than_a_day_only_closes() {
 
 #[test]
 fn only_people_with_their_pin_sign_on() {
-    let mut shop = Shop::new();
+    let mut shop = TillRig::new();
     shop.settings.unknown_operators = till::UnknownOperators::Refuse;
     shop.run(async |counter| {
         let sign_on = |who: &str, pin: &str| TillCommand::SignOn { operator: number(who), pin: pin.to_owned() };
@@ -248,7 +248,7 @@ fn only_people_with_their_pin_sign_on() {
 
 #[test]
 fn lines_of_nothing_reach_the_device_unless_nothing_else_is_sold() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         let receipt = counter.sale(&[("1", "GIFT"), ("1", "MILK")], "89.90").await;
@@ -261,7 +261,7 @@ fn lines_of_nothing_reach_the_device_unless_nothing_else_is_sold() {
 
 #[test]
 fn two_thousand_lines_are_one_receipt() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         let line = |number: usize| WholeLine {
@@ -291,7 +291,7 @@ fn two_thousand_lines_are_one_receipt() {
 
 #[test]
 fn paying_takes_three_commits_and_a_whole_receipt_two() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "MILK").await;

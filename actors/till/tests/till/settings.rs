@@ -11,7 +11,7 @@ use messages::v1::document::CashKind;
 use messages::v1::settings::{CashRules, ReceiptText, Roles, SaleRules, TaxRules};
 use messages::v1::till::{ItemChoice, TillCommand};
 
-use crate::shop::{Shop, back, close_shift, closed, money, number, pay, percent, quantity, sign_on, vat, void};
+use crate::shop::{TillRig, back, close_shift, closed, money, number, pay, percent, quantity, sign_on, vat, void};
 
 fn priced(code: &str, price: &str) -> TillCommand {
     let item = ItemChoice::Code(ItemCode(code.to_owned()));
@@ -20,7 +20,7 @@ fn priced(code: &str, price: &str) -> TillCommand {
 
 #[test]
 fn a_listed_role_has_no_right_that_it_does_not_name() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.set(&Roles {
         roles: [(OperatorRole::Cashier, Permissions { rights: [].into(), ..Permissions::all() })].into(),
     });
@@ -63,7 +63,7 @@ fn a_listed_role_has_no_right_that_it_does_not_name() {
 
 #[test]
 fn the_discount_limit_can_be_reached_but_not_passed_by_voiding() {
-    Shop::staffed().run(async |counter| {
+    TillRig::staffed().run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;
         // 5 % of 119.99 is rounded up to 6.00.
         counter.sell("1", "CHOC").await;
@@ -82,7 +82,7 @@ fn the_discount_limit_can_be_reached_but_not_passed_by_voiding() {
 
 #[test]
 fn the_wait_after_wrong_pins_doubles_up_to_five_minutes() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.run(async |counter| {
         for wait_s in [0, 0, 5, 10, 20, 40, 80, 160, 300] {
             assert_eq!(counter.refused(sign_on("8", "0000")).await, "wrong_pin");
@@ -97,7 +97,7 @@ fn the_wait_after_wrong_pins_doubles_up_to_five_minutes() {
 
 #[test]
 fn a_sale_known_only_by_its_fiscal_code_may_be_too_old_to_return() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.set(&SaleRules { return_days_max: 14, ..SaleRules::default() });
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -111,7 +111,7 @@ fn a_sale_known_only_by_its_fiscal_code_may_be_too_old_to_return() {
 
 #[test]
 fn goods_outside_the_catalogue_have_the_default_rate() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.set(&TaxRules { default_vat: VatRate::percent(5), ..TaxRules::default() });
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -123,7 +123,7 @@ fn goods_outside_the_catalogue_have_the_default_rate() {
 
 #[test]
 fn sales_are_printed_only_if_set_and_in_the_set_width_language_and_template() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sale(&[("1", "BAG")], "7.00").await;

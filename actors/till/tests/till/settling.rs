@@ -9,11 +9,11 @@ use messages::v1::view::TillMode;
 use till::SagaStep;
 
 use crate::faults::foreign_sale;
-use crate::shop::{Shop, approve, closed, money, pay, sell};
+use crate::shop::{TillRig, approve, closed, money, pay, sell};
 
 /// The receipt is paid, and the device has made a document that is not the till's.
-fn conflicting() -> Shop {
-    let mut shop = Shop::staffed();
+fn conflicting() -> TillRig {
+    let mut shop = TillRig::staffed();
     shop.settings.on_step = Some(Arc::new(|step| assert_ne!(step, SagaStep::Fiscalising, "power cut")));
     shop.restart = runtime::spec::Restart::Temporary;
     shop.run(async |counter| {

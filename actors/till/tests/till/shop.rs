@@ -66,7 +66,7 @@ const QUICK_TERMINAL: Deadlines = Deadlines {
 };
 
 /// What outlives a power cut.
-pub(crate) struct Shop {
+pub(crate) struct TillRig {
     /// The node above. None: there is none.
     pub(crate) upstream: Option<Above>,
     pub(crate) files: TempDir,
@@ -110,11 +110,11 @@ pub(crate) struct Counter {
     pub(crate) catalogue: Catalogue,
 }
 
-impl Shop {
-    pub(crate) fn new() -> Shop {
+impl TillRig {
+    pub(crate) fn new() -> TillRig {
         let mut settings = TillSettings::new(StoreId::new("S1").expect("a code"), TillId(1));
         settings.unknown_operators = UnknownOperators::Allow;
-        Shop {
+        TillRig {
             upstream: None,
             files: TempDir::new().expect("a folder"),
             emulator: EmulatorHandle::new(EmulatorSettings::default()),
@@ -141,15 +141,15 @@ impl Shop {
     }
 
     /// A shop where only its staff may work: 8 is a cashier, 5 a senior one, 1 the administrator.
-    pub(crate) fn staffed() -> Shop {
-        let mut shop = Shop::new();
+    pub(crate) fn staffed() -> TillRig {
+        let mut shop = TillRig::new();
         shop.settings.unknown_operators = UnknownOperators::Refuse;
         shop
     }
 
     /// A node that nobody starts again after it fails: the process is gone.
-    pub(crate) fn dying(hook: StepHook) -> Shop {
-        let mut shop = Shop::new();
+    pub(crate) fn dying(hook: StepHook) -> TillRig {
+        let mut shop = TillRig::new();
         shop.settings.on_step = Some(hook);
         shop.restart = Restart::Temporary;
         shop

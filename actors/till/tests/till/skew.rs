@@ -5,7 +5,7 @@ use std::sync::atomic::Ordering;
 use messages::v1::till::{TillCommand, TillError};
 use till::IsBetweenShifts;
 
-use crate::shop::{Above, Shop, money, number};
+use crate::shop::{Above, TillRig, money, number};
 
 fn open() -> TillCommand {
     TillCommand::OpenShift { operator: number("8"), pin: "4321".to_owned(), float: money("0.00") }
@@ -13,7 +13,7 @@ fn open() -> TillCommand {
 
 #[test]
 fn a_till_that_is_ahead_of_its_store_does_not_start_selling() {
-    let mut shop = Shop::staffed();
+    let mut shop = TillRig::staffed();
     let upstream = Above::default();
     shop.upstream = Some(upstream.clone());
     shop.settings.software = "openstore 0.3.1".to_owned();
@@ -43,7 +43,7 @@ fn a_till_that_is_ahead_of_its_store_does_not_start_selling() {
 
 #[test]
 fn a_held_till_opens_no_shift_and_owns_up_to_one_that_came_first() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     let is_held = shop.settings.is_held.clone();
     shop.run(async |counter| {
         is_held.store(true, Ordering::SeqCst);

@@ -15,7 +15,7 @@ use till::{FiscalLight, SagaStep};
 
 use crate::agreement::agree;
 use crate::shop::{
-    Shop, approve, close_shift, closed, money, number, pay, percent, quantity, scan, sell, sign_on, tenders, void,
+    TillRig, approve, close_shift, closed, money, number, pay, percent, quantity, scan, sell, sign_on, tenders, void,
 };
 
 fn price(line: u32, price: &str) -> TillCommand {
@@ -24,7 +24,7 @@ fn price(line: u32, price: &str) -> TillCommand {
 
 #[test]
 fn a_cashier_takes_off_a_discount_and_undoes_cash() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;
         counter.sell("1", "PASTE").await;
@@ -52,7 +52,7 @@ fn a_cashier_takes_off_a_discount_and_undoes_cash() {
 
 #[test]
 fn a_return_without_a_receipt_keeps_its_rules_after_changes() {
-    Shop::staffed().run(async |counter| {
+    TillRig::staffed().run(async |counter| {
         counter.open_shift_as("8", "4321", "1000.00").await;
         counter.give(TillCommand::ToggleReturn).await;
         counter.sell("1", "PASTE").await;
@@ -67,7 +67,7 @@ fn a_return_without_a_receipt_keeps_its_rules_after_changes() {
 
 #[test]
 fn a_gift_card_line_keeps_its_rules_after_changes() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     let mut loyalty = Loyalty::default();
     loyalty.gift.load_min = money("500.00");
     shop.set(&loyalty);
@@ -93,7 +93,7 @@ fn a_gift_card_line_keeps_its_rules_after_changes() {
 #[test]
 fn a_fixed_discount_keeps_its_limit_when_the_goods_shrink() {
     for line in [None, Some(1)] {
-        Shop::staffed().run(async |counter| {
+        TillRig::staffed().run(async |counter| {
             counter.open_shift_as("8", "4321", "0.00").await;
             counter.sell("10", "PASTE").await;
             let by = DiscountBy::Amount(money("40.00"));
@@ -112,7 +112,7 @@ fn a_fixed_discount_keeps_its_limit_when_the_goods_shrink() {
 
 #[test]
 fn a_supervisor_sees_what_is_asked_and_approves_by_badge() {
-    Shop::staffed().run(async |counter| {
+    TillRig::staffed().run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;
         counter.sell("1", "PASTE").await;
         counter.lacks(percent(Some(1), 5_000)).await;
@@ -130,7 +130,7 @@ fn a_supervisor_sees_what_is_asked_and_approves_by_badge() {
 
 #[test]
 fn an_operator_of_another_store_is_unknown() {
-    Shop::new().run(async |counter| {
+    TillRig::new().run(async |counter| {
         let mut senior = counter.catalogue.operator(&number("5")).await.expect("a catalogue").expect("an operator");
         senior.stores = vec![StoreId::new("S2").expect("a code")];
         let sink = counter.catalogue.sink();
@@ -148,7 +148,7 @@ fn an_operator_of_another_store_is_unknown() {
 #[test]
 fn the_change_and_the_tenders_survive_a_crash() {
     for cut in [SagaStep::Paid, SagaStep::Closed] {
-        let shop = Shop::dying(std::sync::Arc::new(move |step| assert_ne!(step, cut, "power cut")));
+        let shop = TillRig::dying(std::sync::Arc::new(move |step| assert_ne!(step, cut, "power cut")));
         shop.run(async |counter| {
             counter.open_shift("0.00").await;
             counter.sell("1", "COFFEE").await;
@@ -166,7 +166,7 @@ fn the_change_and_the_tenders_survive_a_crash() {
 
 #[test]
 fn the_drawer_is_recounted_before_the_shift_closes() {
-    Shop::staffed().run(async |counter| {
+    TillRig::staffed().run(async |counter| {
         counter.open_shift_as("8", "4321", "1000.00").await;
         for (counted, difference) in [("100.00", "-900.00"), ("1000.00", "0.00")] {
             let reply = counter.give(TillCommand::Count { counted: money(counted).into() }).await;
@@ -179,7 +179,7 @@ fn the_drawer_is_recounted_before_the_shift_closes() {
 
 #[test]
 fn the_fiscal_light_is_green_only_for_a_device_that_answers() {
-    let mut shop = Shop::new();
+    let mut shop = TillRig::new();
     shop.settings.fiscal_light = FiscalLight::Checked;
     shop.emulator.set_fault(InjectedFault::Offline);
     shop.run(async |counter| {

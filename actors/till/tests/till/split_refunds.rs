@@ -14,7 +14,7 @@ use messages::v1::till::{TillCommand, WholeReceipt};
 use crate::accounts::{GIFT, balance, gift, settle, with_accounts};
 use crate::agreement::agree;
 use crate::shop::accounts::ROUBLES;
-use crate::shop::{Above, Counter, Shop, back, closed, money, pay, tenders};
+use crate::shop::{Above, Counter, TillRig, back, closed, money, pay, tenders};
 
 /// Three coffees at 349.00: 500.00 by card, the rest in cash.
 async fn mixed_sale(counter: &Counter) -> Receipt {
@@ -29,7 +29,7 @@ async fn one_back(counter: &Counter, of: ReceiptId) -> String {
 
 #[test]
 fn a_rounded_sale_goes_back_to_the_card_first_as_planned() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.set(&CashRules { round_to: money("5.00"), round: RoundingDirection::Up, ..CashRules::default() });
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;
@@ -44,7 +44,7 @@ fn a_rounded_sale_goes_back_to_the_card_first_as_planned() {
 
 #[test]
 fn partial_returns_give_each_card_at_most_what_it_paid() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;
         counter.sell("3", "COFFEE").await;
@@ -66,7 +66,7 @@ fn partial_returns_give_each_card_at_most_what_it_paid() {
 
 #[test]
 fn amounts_entered_by_hand_obey_what_is_left() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "1000.00").await;
         let of = mixed_sale(counter).await.uid;
@@ -89,13 +89,13 @@ fn amounts_entered_by_hand_obey_what_is_left() {
 
 #[test]
 fn refunds_of_other_tills_count() {
-    let (found, earlier) = Shop::new().run(async |counter| {
+    let (found, earlier) = TillRig::new().run(async |counter| {
         counter.open_shift("0.00").await;
         let of = mixed_sale(counter).await.uid;
         let earlier = closed(counter.give(back(of, &[(1, "1")], Cash)).await);
         (*counter.give(TillCommand::FindSale { text: of.to_string() }).await.found.expect("the sale"), earlier)
     });
-    let mut shop = Shop::new();
+    let mut shop = TillRig::new();
     let upstream = Above::default();
     let of = found.receipt.uid;
     upstream.knows().sales.push(found);
@@ -112,7 +112,7 @@ fn refunds_of_other_tills_count() {
 
 #[test]
 fn a_gift_card_gets_its_part_before_cash() {
-    let shop = with_accounts(Shop::staffed());
+    let shop = with_accounts(TillRig::staffed());
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;
         counter.sell("1", "COFFEE").await;
@@ -128,7 +128,7 @@ fn a_gift_card_gets_its_part_before_cash() {
 
 #[test]
 fn a_scan_picks_the_sold_line() {
-    Shop::new().run(async |counter| {
+    TillRig::new().run(async |counter| {
         counter.open_shift("0.00").await;
         let of = counter.sale(&[("2", "MILK"), ("1.2", "APPLE"), ("0.475", "APPLE")], "500.00").await.uid;
         let pick = |data: &str| TillCommand::PickReturn { of, data: data.to_owned() };
@@ -144,7 +144,7 @@ fn a_scan_picks_the_sold_line() {
 
 #[test]
 fn a_replayed_return_refunds_every_payment_of_a_gift_card() {
-    let shop = with_accounts(Shop::new());
+    let shop = with_accounts(TillRig::new());
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "COFFEE").await;

@@ -5,7 +5,7 @@ use messages::v1::catalogue::Item;
 use messages::v1::receipt::Receipt;
 use messages::v1::till::{PromptAnswer, TillCommand, TillPrompt};
 
-use crate::shop::{Shop, back, closed, park, quantity, recall, scan, sell, void};
+use crate::shop::{TillRig, back, closed, park, quantity, recall, scan, sell, void};
 
 fn stamps(receipt: &Receipt) -> Vec<&str> {
     receipt.lines.iter().filter_map(|line| line.fiscal.excise_stamp.as_deref()).collect()
@@ -13,7 +13,7 @@ fn stamps(receipt: &Receipt) -> Vec<&str> {
 
 #[test]
 fn each_bottle_brings_its_own_stamp() {
-    let mut shop = Shop::new();
+    let mut shop = TillRig::new();
     shop.has_fiscal_device = false;
     shop.run(async |counter| {
         counter.put_item(&Item { excise_stamp: true, ..counter.item("BATT").await }).await;
@@ -48,7 +48,7 @@ fn each_bottle_brings_its_own_stamp() {
 
 #[test]
 fn an_egais_stamp_is_named() {
-    Shop::new().run(async |counter| {
+    TillRig::new().run(async |counter| {
         counter.open_shift("0.00").await;
         let older = format!("22N00001{}", "CJ4Z".repeat(15));
         let newer = format!("1873000012{}", "K7QA".repeat(35));

@@ -15,7 +15,7 @@ use messages::v1::document::Document;
 use messages::v1::till::{TerminalNotice, TillCommand, TillError};
 
 use crate::shop::mishaps::{Mishap, Tap, finish_sale};
-use crate::shop::{Counter, Shop, back, close_shift, closed, money, pay};
+use crate::shop::{Counter, TillRig, back, close_shift, closed, money, pay};
 use crate::terminals::net;
 
 const DOLLAR: u16 = 840;
@@ -25,10 +25,10 @@ fn currency_of(protocol: &TerminalProtocol) -> u16 {
     if protocol.name == "privatbank" { HRYVNIA } else { DOLLAR }
 }
 
-pub(crate) fn shop_with(protocol: &'static TerminalProtocol, tap: &Arc<Tap>) -> (Shop, Box<dyn SimulatedTerminal>) {
+pub(crate) fn shop_with(protocol: &'static TerminalProtocol, tap: &Arc<Tap>) -> (TillRig, Box<dyn SimulatedTerminal>) {
     let currency = currency_of(protocol);
     let terminal = emulators::terminal::start(protocol, currency, None).expect("an emulator");
-    let mut shop = Shop::new();
+    let mut shop = TillRig::new();
     let folder = Some(shop.files.path().join("terminal"));
     let access = DeviceAccess { host: String::new(), options: terminal.options(), folder };
     let connector = tap.on(terminal.connector());

@@ -10,7 +10,7 @@ use messages::v1::till::{TillCommand, TillError};
 use messages::v1::view::TillMode;
 
 use crate::agreement::agree;
-use crate::shop::{Counter, Shop, close_shift, closed, money, pay, sell};
+use crate::shop::{Counter, TillRig, close_shift, closed, money, pay, sell};
 
 /// What the bank moved: to the shop above zero, back below it.
 pub(crate) fn net(charges: &[Charge]) -> Money {
@@ -28,7 +28,7 @@ async fn coffee(counter: &Counter) {
 
 #[test]
 fn an_approved_card_is_on_the_receipt() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         coffee(counter).await;
         let receipt = closed(counter.give(pay(Card, "349.00")).await);
@@ -47,7 +47,7 @@ fn an_approved_card_is_on_the_receipt() {
 
 #[test]
 fn a_no_takes_nothing_and_another_way_is_open() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         coffee(counter).await;
         for fault in [InjectedFault::Refuse(5), InjectedFault::Offline, InjectedFault::NoAnswer] {
@@ -66,7 +66,7 @@ fn a_no_takes_nothing_and_another_way_is_open() {
 
 #[test]
 fn a_lost_yes_is_found_and_not_asked_for_again() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         coffee(counter).await;
         shop.card.set_fault(InjectedFault::NoAnswerAfterCommit);
@@ -79,7 +79,7 @@ fn a_lost_yes_is_found_and_not_asked_for_again() {
 }
 
 /// The terminal takes the money, and dies with its answer.
-pub(crate) async fn dies_with_its_yes(shop: &Shop, counter: &Counter) {
+pub(crate) async fn dies_with_its_yes(shop: &TillRig, counter: &Counter) {
     shop.card.set_fault(InjectedFault::Slow(std::time::Duration::from_millis(100)));
     let pays = counter.ask(pay(Card, "349.00"));
     let dies = async {
@@ -96,7 +96,7 @@ pub(crate) async fn dies_with_its_yes(shop: &Shop, counter: &Counter) {
 
 #[test]
 fn a_dead_terminal_is_waited_for() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         coffee(counter).await;
         dies_with_its_yes(&shop, counter).await;
@@ -122,7 +122,7 @@ fn a_dead_terminal_is_waited_for() {
 #[test]
 fn a_supervisor_says_what_a_dead_terminal_did() {
     for made in [true, false] {
-        let shop = Shop::staffed();
+        let shop = TillRig::staffed();
         shop.run(async |counter| {
             counter.open_shift_as("8", "4321", "0.00").await;
             counter.sell("1", "COFFEE").await;
@@ -141,7 +141,7 @@ fn a_supervisor_says_what_a_dead_terminal_did() {
 
 #[test]
 fn the_cashier_stops_a_customer_who_does_not_pay() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         coffee(counter).await;
         shop.card.set_fault(InjectedFault::Hang);
@@ -160,7 +160,7 @@ fn the_cashier_stops_a_customer_who_does_not_pay() {
 
 #[test]
 fn card_and_cash_with_change() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("4", "COFFEE").await;
@@ -176,7 +176,7 @@ fn card_and_cash_with_change() {
 
 #[test]
 fn a_cancelled_receipt_gives_every_card_its_money_back() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("4", "COFFEE").await;
@@ -201,7 +201,7 @@ fn a_cancelled_receipt_gives_every_card_its_money_back() {
 
 #[test]
 fn a_refused_receipt_is_taken_apart_or_given_up() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         coffee(counter).await;
         counter.sell("2", "MILK").await;
@@ -238,7 +238,7 @@ fn a_refused_receipt_is_taken_apart_or_given_up() {
 
 #[test]
 fn a_sale_with_a_lost_answer_is_parked_while_the_till_sells_on() {
-    let shop = Shop::staffed();
+    let shop = TillRig::staffed();
     let park = TillCommand::Park { name: String::new() };
     let recall = TillCommand::Recall { parked: None };
     shop.run(async |counter| {
@@ -269,7 +269,7 @@ fn a_sale_with_a_lost_answer_is_parked_while_the_till_sells_on() {
 #[test]
 fn a_payment_that_is_settled_by_its_slip_keeps_the_reference_that_is_typed() {
     for (reason, reference) in [("123456789012", "123456789012"), ("slip 12", "seen by a supervisor: slip 12")] {
-        let shop = Shop::new();
+        let shop = TillRig::new();
         shop.run(async |counter| {
             counter.open_shift("0.00").await;
             counter.sell("1", "COFFEE").await;

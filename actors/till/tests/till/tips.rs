@@ -8,7 +8,7 @@ use emulators::bank::Cardholder;
 use emulators::fault::InjectedFault;
 use messages::v1::till::{TerminalNotice, TillCommand};
 
-use crate::shop::{Counter, Shop, close_shift, closed, money, park, pay, percent, recall};
+use crate::shop::{Counter, TillRig, close_shift, closed, money, park, pay, percent, recall};
 use crate::terminal_day::{counted_at_close, in_every_protocol, shop_with};
 use crate::terminals::{dies_with_its_yes, net};
 
@@ -56,7 +56,7 @@ fn the_bank_and_the_till_agree_on_tips_in_every_protocol() {
 fn a_tip_outlasts_restarts_a_decline_and_a_lost_answer() {
     let by_slip = TillCommand::SettleConflict { made: true, reason: "its slip".to_owned() };
     for way_out in [TillCommand::Resume, by_slip, recall()] {
-        let shop = Shop::new();
+        let shop = TillRig::new();
         shop.run(async |counter| {
             counter.open_shift("0.00").await;
             tipped_coffee(counter).await;
@@ -79,7 +79,7 @@ fn a_tip_outlasts_restarts_a_decline_and_a_lost_answer() {
 
 #[test]
 fn an_unlikely_or_withdrawn_tip_is_not_charged() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         assert_eq!(counter.refused(tip("1.00")).await, "no_receipt");
@@ -105,7 +105,7 @@ fn an_unlikely_or_withdrawn_tip_is_not_charged() {
 
 #[test]
 fn a_card_that_the_cashier_vouches_for_keeps_its_tip_unless_it_is_undone() {
-    let mut shop = Shop::new();
+    let mut shop = TillRig::new();
     shop.bare = true;
     shop.run(async |counter| {
         counter.open_shift("0.00").await;

@@ -5,7 +5,7 @@ use messages::v1::catalogue::Item;
 use messages::v1::settings::CashRules;
 use messages::v1::till::{TillCommand, TillPrompt};
 
-use crate::shop::{Counter, FiscalTap, Shop, back, closed, money, park, percent, quantity, recall, scan};
+use crate::shop::{Counter, FiscalTap, TillRig, back, closed, money, park, percent, quantity, recall, scan};
 
 const PACK_AT_185: &str = "046012345678931aBcD+7AC/UdGVz";
 const PACK_AT_125_50: &str = "04601234567893Zk3=x;qAB=.dGVz";
@@ -27,7 +27,7 @@ async fn amounts(counter: &Counter) -> Vec<String> {
 
 #[test]
 fn packs_of_one_item_cost_what_their_codes_say() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         open_with_cigarettes(counter).await;
         let checked = counter.give(TillCommand::CheckPrice { data: PACK_AT_185.to_owned() }).await;
@@ -46,7 +46,7 @@ fn packs_of_one_item_cost_what_their_codes_say() {
 
 #[test]
 fn nothing_lowers_the_price_not_even_parking_or_rounding() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.set(&CashRules { round_to: money("10.00"), ..CashRules::default() });
     shop.run(async |counter| {
         open_with_cigarettes(counter).await;
@@ -66,7 +66,7 @@ fn nothing_lowers_the_price_not_even_parking_or_rounding() {
 
 #[test]
 fn a_carton_is_ten_packs_in_stock_and_one_piece_to_the_tax_office() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         open_with_cigarettes(counter).await;
         counter.asked(scan("4601234567893")).await;
@@ -93,7 +93,7 @@ fn a_carton_is_ten_packs_in_stock_and_one_piece_to_the_tax_office() {
 #[test]
 fn the_device_gets_the_whole_code_after_parking_and_in_a_return() {
     let tap = FiscalTap::default();
-    let mut shop = Shop::new();
+    let mut shop = TillRig::new();
     shop.tap = Some(tap.clone());
     shop.run(async |counter| {
         open_with_cigarettes(counter).await;
@@ -112,7 +112,7 @@ fn the_device_gets_the_whole_code_after_parking_and_in_a_return() {
 
 #[test]
 fn a_pack_comes_back_once_for_each_sale() {
-    Shop::new().run(async |counter| {
+    TillRig::new().run(async |counter| {
         open_with_cigarettes(counter).await;
         counter.scan(PACK_AT_185).await;
         let sale = closed(counter.cash("185.00").await);

@@ -7,7 +7,7 @@ use domain::vat::VatRate;
 use messages::v1::catalogue::Item;
 use messages::v1::till::{PromptAnswer, TillCommand, TillPrompt};
 
-use crate::shop::{Counter, Shop, back, closed, money, quantity, scan};
+use crate::shop::{Counter, TillRig, back, closed, money, quantity, scan};
 
 const GTIN: &str = "94601234567896";
 
@@ -28,7 +28,7 @@ async fn last_line(counter: &Counter) -> String {
 
 #[test]
 fn cable_is_cut_by_the_metre_and_comes_back_by_the_metre() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("100.00").await;
         counter.put_item(&goods(Unit::Metre, "2.00")).await;
@@ -49,7 +49,7 @@ fn cable_is_cut_by_the_metre_and_comes_back_by_the_metre() {
 
 #[test]
 fn a_scale_in_either_unit_weighs_goods_in_every_unit_of_weight() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         shop.scale.put(quantity("1.25"));
@@ -74,7 +74,7 @@ fn a_scale_in_either_unit_weighs_goods_in_every_unit_of_weight() {
 
 #[test]
 fn labels_state_their_measures_in_units_of_their_own() {
-    Shop::new().run(async |counter| {
+    TillRig::new().run(async |counter| {
         counter.open_shift("0.00").await;
         let gs1 = |elements: &str| format!("]C101{GTIN}{elements}");
         let in_store = || "2204011012504".to_owned();

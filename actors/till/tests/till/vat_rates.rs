@@ -10,11 +10,11 @@ use messages::v1::receipt::ReceiptTender;
 use messages::v1::settings::TaxRules;
 use messages::v1::till::{ItemChoice, TillCommand, WholeLine, WholeReceipt};
 
-use crate::shop::{Shop, back, closed, money, pay, quantity, scan, sell, void};
+use crate::shop::{TillRig, back, closed, money, pay, quantity, scan, sell, void};
 
 #[test]
 fn a_rate_that_the_device_lacks_is_refused_on_every_way_in_and_reported_once() {
-    Shop::new().run(async |counter| {
+    TillRig::new().run(async |counter| {
         counter.open_shift("0.00").await;
         let vat = VatRate::percent(13);
         for code in ["BEER", "APPLE", "BOTTLE"] {
@@ -45,7 +45,7 @@ fn a_rate_that_the_device_lacks_is_refused_on_every_way_in_and_reported_once() {
 
 #[test]
 fn a_rate_that_the_device_has_lost_stops_payments_returns_and_recalled_lines() {
-    let shop = Shop::new();
+    let shop = TillRig::new();
     let sale = shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "MILK").await;

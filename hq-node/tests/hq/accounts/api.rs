@@ -6,7 +6,7 @@ use expect_test::{Expect, expect};
 use futures_util::future::join_all;
 use processing::pages::api::error::ApiErrorKind;
 
-use super::office::{Office, Shop};
+use super::office::{Office, StoreBook};
 
 async fn check(office: &Office, script: &str, expected: Expect) {
     let mut answers = String::new();
@@ -383,7 +383,7 @@ async fn cards_that_are_blocked_replaced_or_merged() {
 async fn what_stores_hold_is_asked_back() {
     let office = Office::open().await;
     office.customer("Anna", "100").await;
-    let shop = Shop::open(&office, "S1").await;
+    let shop = StoreBook::open(&office, "S1").await;
     office.api(r#"topup t1 {"number":"100","wallet":"prepaid","amount":"100"}"#).await;
     shop.meets("100", &office).await;
     check(

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::process::{Command, Output};
 
-use super::office::{Office, Shop};
+use super::office::{Office, StoreBook};
 
 /// Where a command finds a head office.
 #[derive(Clone)]
@@ -43,7 +43,7 @@ fn line<'t>(text: &'t str, start: &str) -> &'t str {
 async fn an_export_of_the_book_is_verified_without_the_head_office() {
     let office = Office::open().await;
     office.customer("Anna", "100").await;
-    let shop = Shop::open(&office, "S1").await;
+    let shop = StoreBook::open(&office, "S1").await;
     for n in 0..30 {
         let done =
             office.api(&format!(r#"topup t{n} {{"number":"100","wallet":"prepaid","amount":"10.{n:02}"}}"#)).await;

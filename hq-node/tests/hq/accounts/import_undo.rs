@@ -9,7 +9,7 @@ use reqwest::Method;
 use serde_json::{Value, json};
 
 use super::import::{FILE, counts, import};
-use super::office::{Office, Shop};
+use super::office::{Office, StoreBook};
 
 const CARDS: &str = "Gift card,Balance,Status,Expires\n990001,25.00,Active,2027-12-31\n990002,40.00,Blocked,\n\
     990003,7.00,,2020-01-31\n990004,0,,\n";
@@ -80,7 +80,7 @@ async fn undo_leaves_whoever_was_used_or_edited_since() {
         submit(root, new_operation(), OperatorNumber("anna".to_owned()), what, now).unwrap();
     });
     edit.await.unwrap();
-    let shop = Shop::open(&office, "S1").await;
+    let shop = StoreBook::open(&office, "S1").await;
     shop.meets("104", &office).await;
 
     let undone = step(&office, "anna", "undo").await.1;

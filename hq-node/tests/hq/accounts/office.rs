@@ -182,14 +182,14 @@ async fn told(answer: reqwest::Response) -> String {
 }
 
 /// A store with its own book.
-pub(crate) struct Shop {
+pub(crate) struct StoreBook {
     root_client: RootClient,
     node: Node,
     _folder: tempfile::TempDir,
 }
 
-impl Shop {
-    pub(crate) async fn open(office: &Office, name: &str) -> Shop {
+impl StoreBook {
+    pub(crate) async fn open(office: &Office, name: &str) -> StoreBook {
         let folder = tempfile::tempdir().unwrap();
         let handle: LedgerHandle<Subordinate> = LedgerHandle::default();
         let factory = LedgerFactory::in_file(
@@ -210,7 +210,7 @@ impl Shop {
             std::future::ready(Ok(RootSync::new(talking.clone())))
         }));
         let node = tree.start().await;
-        Shop { root_client, node, _folder: folder }
+        StoreBook { root_client, node, _folder: folder }
     }
 
     /// A customer comes, so the store gets rights. It may have to ask several times until it agrees with its root.

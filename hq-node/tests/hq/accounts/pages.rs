@@ -2,7 +2,7 @@
 
 use expect_test::expect;
 
-use super::office::{MONEY, Office, Shop, between};
+use super::office::{MONEY, Office, StoreBook, between};
 
 /// The hidden field of the form that does `what`.
 fn operation(page: &str, what: &str) -> String {
@@ -15,7 +15,7 @@ fn operation(page: &str, what: &str) -> String {
 async fn every_page_answers_and_lists_are_files() {
     let office = Office::open().await;
     let owner = office.customer("Anna <b>Karenina</b>", "4600000000100").await;
-    let shop = Shop::open(&office, "S1").await;
+    let shop = StoreBook::open(&office, "S1").await;
     office.api(r#"topup t1 {"number":"4600000000100","wallet":"prepaid","amount":"100"}"#).await;
     office.api(r#"hold h1 {"number":"4600000000100","wallet":"prepaid","amount":"20"}"#).await;
     shop.meets("4600000000100", &office).await;
@@ -107,7 +107,7 @@ async fn a_correction_needs_two_people() {
 async fn a_correction_below_zero_waits_for_what_stores_hold() {
     let office = Office::open().await;
     let owner = office.customer("Anna", "100").await;
-    let shop = Shop::open(&office, "S1").await;
+    let shop = StoreBook::open(&office, "S1").await;
     office.api(r#"topup t1 {"number":"100","wallet":"prepaid","amount":"100"}"#).await;
     shop.meets("100", &office).await;
     let path = format!("/accounts/{owner}");
@@ -149,7 +149,7 @@ async fn a_correction_below_zero_waits_for_what_stores_hold() {
 async fn a_lost_store_is_fenced_and_written_off_by_two() {
     let office = Office::open().await;
     office.customer("Anna", "100").await;
-    let shop = Shop::open(&office, "S1").await;
+    let shop = StoreBook::open(&office, "S1").await;
     office.api(r#"topup t1 {"number":"100","wallet":"prepaid","amount":"100"}"#).await;
     shop.meets("100", &office).await;
     shop.close().await;

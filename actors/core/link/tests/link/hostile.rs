@@ -13,7 +13,7 @@ use tokio::net::TcpStream;
 use tokio_tungstenite::connect_async;
 use tokio_tungstenite::tungstenite::Message;
 
-use crate::office::{KeyedTill, LONG, Office, hello, keyed_hello, say};
+use crate::office::{KeyedServer, KeyedTill, LONG, hello, keyed_hello, say};
 use crate::world::{play, till_peer, until};
 
 /// Longer than any patience of a listener.
@@ -41,7 +41,7 @@ const UPGRADE: &str = "GET /link HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nCo
 fn who_trickles_is_given_up_and_nobody_waits_for_him() {
     play(async {
         let dir = TempDir::new().unwrap();
-        let office = Office::open(&dir, LONG).await;
+        let office = KeyedServer::open(&dir, LONG).await;
         let plain = office.listen(false);
         let encrypted = office.listen(true);
         let begun = Instant::now();
@@ -74,7 +74,7 @@ fn who_trickles_is_given_up_and_nobody_waits_for_him() {
 fn a_crowd_of_silent_strangers_displaces_only_itself() {
     play(async {
         let dir = TempDir::new().unwrap();
-        let office = Office::open(&dir, LONG).await;
+        let office = KeyedServer::open(&dir, LONG).await;
         let address = office.listen(false);
         let till = office.enrolled(&dir, address, 1).await;
         let mut crowd = Vec::new();
@@ -155,7 +155,7 @@ fn a_flood_of_rubbish_leaves_memory_and_disk_flat() {
     }
     play(async {
         let dir = TempDir::new().unwrap();
-        let office = Office::open(&dir, LONG).await;
+        let office = KeyedServer::open(&dir, LONG).await;
         let address = office.listen(false);
         let flood = async |rounds| {
             for _ in 0..rounds {
@@ -184,7 +184,7 @@ fn a_flood_of_rubbish_leaves_memory_and_disk_flat() {
 }
 
 /// One stranger of each kind, under a name that nobody had before.
-async fn rubbish(office: &Office, address: SocketAddr, number: usize) {
+async fn rubbish(office: &KeyedServer, address: SocketAddr, number: usize) {
     let lies = {
         let mut bytes = Frame::Hello(hello(&till_peer(1), "one")).encode().unwrap();
         // A body of 4 GiB, and a name of 16 EiB.

@@ -19,7 +19,8 @@ use rustls::pki_types::CertificateDer;
 use tempfile::TempDir;
 
 use crate::office::{
-    KeyedTill, LONG, Office, as_store, authority_folder, enrol, hear, hello, keyed_hello, last_word, say, till_folder,
+    KeyedServer, KeyedTill, LONG, as_store, authority_folder, enrol, hear, hello, keyed_hello, last_word, say,
+    till_folder,
 };
 use crate::tables::server_database;
 use crate::world::{effects, play, store_peer, till_peer, until, upto};
@@ -32,7 +33,7 @@ fn stolen(dir: &TempDir, peer: &Peer) -> (NodeKey, Vec<u8>) {
 }
 
 /// Say Hello and hear the Challenge.
-async fn challenged(office: &Office, hello: &Hello) -> (Duplex, Challenge) {
+async fn challenged(office: &KeyedServer, hello: &Hello) -> (Duplex, Challenge) {
     let mut line = office.connect(false);
     say(&line, Frame::Hello(hello.clone())).await;
     match hear(&mut line).await {
@@ -51,7 +52,7 @@ fn signed(hello: &Hello, challenge: &Challenge, key: &NodeKey, certificate: &[u8
 fn an_enrolled_till_links_by_its_key_over_tls() {
     play(async {
         let dir = TempDir::new().unwrap();
-        let office = Office::open(&dir, LONG).await;
+        let office = KeyedServer::open(&dir, LONG).await;
         let url = format!("wss://{}", office.listen(true));
         let token = office.invite(&till_peer(1)).await;
         let credentials = enrol(&dir, &url, &token, &till_peer(1)).await.unwrap();
@@ -77,8 +78,8 @@ fn nobody_else_answers_under_the_name_of_the_store() {
     play(async {
         let dir = TempDir::new().unwrap();
         let elsewhere = TempDir::new().unwrap();
-        let office = Office::open(&dir, LONG).await;
-        let other = Office::open(&elsewhere, LONG).await;
+        let office = KeyedServer::open(&dir, LONG).await;
+        let other = KeyedServer::open(&elsewhere, LONG).await;
         let plain = office.listen(false);
         let till = office.enrolled(&dir, plain, 1).await;
         // Of another authority: neither over TLS nor by its Challenge, nor to enrol.
@@ -112,7 +113,7 @@ fn nobody_else_answers_under_the_name_of_the_store() {
 fn an_authority_that_somebody_slipped_in_is_not_believed() {
     play(async {
         let dir = TempDir::new().unwrap();
-        let office = Office::open(&dir, LONG).await;
+        let office = KeyedServer::open(&dir, LONG).await;
         let token = office.invite(&till_peer(1)).await;
         let right = pem::encode(&pem::Pem::new("CERTIFICATE", office.gate.authority().trusted()[0].as_ref()));
         let evil = Arc::new(CertificateAuthority::open_or_make(&dir.path().join("evil")).unwrap());
@@ -168,7 +169,7 @@ impl Dial for LetsAnybodyIn {
 fn who_is_not_let_in_is_told_and_written_down_once() {
     play(async {
         let dir = TempDir::new().unwrap();
-        let office = Office::open(&dir, LONG).await;
+        let office = KeyedServer::open(&dir, LONG).await;
         let address = office.listen(false);
         office.enrolled(&dir, address, 1).await;
         office.enrolled(&dir, address, 2).await;
@@ -246,7 +247,7 @@ fn who_is_not_let_in_is_told_and_written_down_once() {
 fn a_token_is_used_once_and_only_for_its_node() {
     play(async {
         let dir = TempDir::new().unwrap();
-        let office = Office::open(&dir, LONG).await;
+        let office = KeyedServer::open(&dir, LONG).await;
         let url = format!("ws://{}", office.listen(false));
         let token = office.invite(&till_peer(1)).await;
         let refused = async |token: &link::enrolment::token::EnrolmentToken, peer: &Peer| {
@@ -273,7 +274,7 @@ fn a_token_is_used_once_and_only_for_its_node() {
 fn a_revoked_key_is_dropped_within_a_second() {
     play(async {
         let dir = TempDir::new().unwrap();
-        let office = Office::open(&dir, LONG).await;
+        let office = KeyedServer::open(&dir, LONG).await;
         let address = office.listen(false);
         let one = office.enrolled(&dir, address, 1).await;
         let two = office.enrolled(&dir, address, 2).await;
@@ -313,7 +314,7 @@ fn a_revoked_key_is_dropped_within_a_second() {
 fn an_expired_certificate_may_only_be_renewed() {
     play(async {
         let dir = TempDir::new().unwrap();
-        let office = Office::open(&dir, Duration::from_secs(1)).await;
+        let office = KeyedServer::open(&dir, Duration::from_secs(1)).await;
         let address = office.listen(false);
         let credentials = office.enrolled(&dir, address, 1).await;
         let until_s = credentials.until_s();
@@ -365,7 +366,7 @@ fn an_expired_certificate_may_only_be_renewed() {
 fn a_certificate_is_renewed_over_the_link_before_it_expires() {
     play(async {
         let dir = TempDir::new().unwrap();
-        let office = Office::open(&dir, Duration::from_secs(6)).await;
+        let office = KeyedServer::open(&dir, Duration::from_secs(6)).await;
         let address = office.listen(false);
         let credentials = office.enrolled(&dir, address, 1).await;
         let first = credentials.until_s();
@@ -383,14 +384,14 @@ fn a_certificate_is_renewed_over_the_link_before_it_expires() {
 fn a_new_authority_knows_the_certificates_of_the_old_one() {
     play(async {
         let dir = TempDir::new().unwrap();
-        let office = Office::open(&dir, LONG).await;
+        let office = KeyedServer::open(&dir, LONG).await;
         let credentials = office.enrolled(&dir, office.listen(false), 1).await;
         let old = office.gate.authority().fingerprint();
         office.node.shutdown().await;
 
         CertificateAuthority::change(&authority_folder(&dir), false).unwrap();
         CertificateAuthority::change(&authority_folder(&dir), false).unwrap();
-        let office = Office::open(&dir, Duration::from_secs(6)).await;
+        let office = KeyedServer::open(&dir, Duration::from_secs(6)).await;
         assert_ne!(office.gate.authority().fingerprint(), old);
         let url = format!("wss://{}", office.listen(true));
         let till = KeyedTill::start(&dir, 1, &url, credentials.clone()).await;
@@ -404,7 +405,7 @@ fn a_new_authority_knows_the_certificates_of_the_old_one() {
 
         // The old ones are forgotten: a node that was not renewed in time is out.
         CertificateAuthority::change(&authority_folder(&dir), true).unwrap();
-        let office = Office::open(&dir, LONG).await;
+        let office = KeyedServer::open(&dir, LONG).await;
         let hello = keyed_hello(&till_peer(1));
         let (key, certificate) = stolen(&dir, &till_peer(1));
         let (mut line, challenge) = challenged(&office, &hello).await;
@@ -419,7 +420,7 @@ fn a_new_authority_knows_the_certificates_of_the_old_one() {
 fn a_key_that_the_database_forgot_is_known_by_its_certificate() {
     play(async {
         let dir = TempDir::new().unwrap();
-        let office = Office::open(&dir, LONG).await;
+        let office = KeyedServer::open(&dir, LONG).await;
         let address = office.listen(false);
         let first = stolen_after_enrolment(&office, &dir, address).await;
         let second = stolen_after_enrolment(&office, &dir, address).await;
@@ -435,7 +436,11 @@ fn a_key_that_the_database_forgot_is_known_by_its_certificate() {
     });
 }
 
-async fn stolen_after_enrolment(office: &Office, dir: &TempDir, address: std::net::SocketAddr) -> (NodeKey, Vec<u8>) {
+async fn stolen_after_enrolment(
+    office: &KeyedServer,
+    dir: &TempDir,
+    address: std::net::SocketAddr,
+) -> (NodeKey, Vec<u8>) {
     office.enrolled(dir, address, 1).await;
     stolen(dir, &till_peer(1))
 }

@@ -32,16 +32,16 @@ use crate::world::{Effects, effect_table, sell, started, store_peer, till_peer, 
 pub const LONG: Duration = Duration::from_secs(3_600);
 
 /// A store server that tills link to by keys, or by the token "one" on this machine.
-pub struct Office {
+pub struct KeyedServer {
     pub database: Database,
     pub gate: LinkGate,
     pub node: Node,
     downlinks: ChildRef<Downlinks>,
 }
 
-impl Office {
+impl KeyedServer {
     /// Certificates live for `life`; the authority is the one in `dir`.
-    pub async fn open(dir: &TempDir, life: Duration) -> Office {
+    pub async fn open(dir: &TempDir, life: Duration) -> KeyedServer {
         let database = server_database(dir, "office.db").await;
         effect_table(&database).await;
         let authority = CertificateAuthority::open_or_make(&authority_folder(dir)).unwrap();
@@ -57,7 +57,7 @@ impl Office {
             std::future::ready(Ok(Downlinks::new(d.clone(), settings, admit.clone(), effects)))
         }));
         let node = started(tree.start().await);
-        Office { database, gate, node, downlinks }
+        KeyedServer { database, gate, node, downlinks }
     }
 
     /// Serve the link and enrolment; over TLS if `encrypted`.

@@ -16,7 +16,7 @@ use tempfile::TempDir;
 use crate::tables::only_files;
 use crate::world::{Effects, Server, Till, effects, memory_way, play, store, till_peer, until, upto};
 
-struct Chain {
+struct ScriptedLinks {
     dir: TempDir,
     /// What is dialled: the head office's, and the store's.
     above: [MemoryHub; 2],
@@ -38,16 +38,16 @@ struct Chain {
 pub fn check(script: &str) {
     let script = script.to_owned();
     play(async move {
-        let mut chain = Chain::start().await;
+        let mut chain = ScriptedLinks::start().await;
         for line in script.lines().map(str::trim).filter(|line| !line.is_empty()) {
             chain.step(line).await;
         }
     });
 }
 
-impl Chain {
-    async fn start() -> Chain {
-        let mut chain = Chain {
+impl ScriptedLinks {
+    async fn start() -> ScriptedLinks {
+        let mut chain = ScriptedLinks {
             dir: TempDir::new().unwrap(),
             above: [MemoryHub::new(), MemoryHub::new()],
             hq: None,

@@ -9,11 +9,11 @@ use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
 use super::{offer, product, read_back};
-use crate::office::Office;
+use crate::office::ExchangeRig;
 use crate::trade::{self, Sums};
 
 struct Session {
-    office: Office,
+    office: ExchangeRig,
     url: String,
     cookie: String,
 }
@@ -21,7 +21,7 @@ struct Session {
 impl Session {
     async fn begin(kind: &str) -> Session {
         let settings = json!({"format": "commerceml", "user": "1c", "password": "long enough", "file_mb_max": 1});
-        let office = Office::new(settings).await;
+        let office = ExchangeRig::new(settings).await;
         let url = format!("{}/exchange/commerceml?type={kind}", office.serve());
         let mut session = Session { office, url, cookie: String::new() };
         let answer = text(session.request(Method::GET, "checkauth").basic_auth("1c", Some("long enough"))).await;

@@ -3,7 +3,7 @@
 use messages::v1::exchange::ImportRecord;
 use serde_json::json;
 
-use crate::office::{self, Office};
+use crate::office::{self, ExchangeRig};
 
 fn tax(is_included: bool) -> String {
     format!("<Налог><Наименование>НДС</Наименование><УчтеноВСумме>{is_included}</УчтеноВСумме></Налог>")
@@ -33,7 +33,7 @@ fn prices(prices: &[(&str, &str)]) -> String {
 }
 
 /// Returns for each offer whether its price is net, gross or skipped.
-async fn import(office: &Office, text: &str) -> Vec<&'static str> {
+async fn import(office: &ExchangeRig, text: &str) -> Vec<&'static str> {
     let before = office.imported().len();
     office.partner.import("file.xml", None, office::file(text.as_bytes())).await.expect("imported");
     let kind = |record: &ImportRecord| match record {
@@ -46,7 +46,7 @@ async fn import(office: &Office, text: &str) -> Vec<&'static str> {
 
 #[actix::test]
 async fn price_types_outlast_their_file_and_a_restart() {
-    let office = Office::new(json!({"format": "commerceml", "user": "1c", "password": "secret"})).await;
+    let office = ExchangeRig::new(json!({"format": "commerceml", "user": "1c", "password": "secret"})).await;
     let offers = prices(&[("t1", ""), ("t1", &tax(true)), ("t2", &tax(true)), ("t3", ""), ("t4", "")]);
     assert_eq!(import(&office, &offers).await, ["skipped"; 5]);
     let entry = office.partner.journal(None, 1).await.expect("a journal").remove(0);
@@ -70,7 +70,7 @@ async fn price_types_outlast_their_file_and_a_restart() {
 async fn the_option_names_a_type_of_an_earlier_file() {
     let options = json!({"price_type": "клубная"});
     let office =
-        Office::new(json!({"format": "commerceml", "user": "1c", "password": "secret", "options": options})).await;
+        ExchangeRig::new(json!({"format": "commerceml", "user": "1c", "password": "secret", "options": options})).await;
     import(&office, &types(&[("t1", "Розничная", ""), ("t3", "Клубная", "")])).await;
     assert_eq!(import(&office, &prices(&[("t1", ""), ("t3", &tax(false))])).await, ["skipped", "net"]);
 }

@@ -9,7 +9,7 @@ use sea_orm::ConnectionTrait;
 use serde_json::json;
 
 use super::{sorted, transactions};
-use crate::office::{self, Office};
+use crate::office::{self, ExchangeRig};
 use crate::trade;
 
 /// Leaves the schema of the releases that had no running numbers.
@@ -39,7 +39,7 @@ fn assert_counts_from_one(transactions: &[Vec<String>]) {
 #[actix::test]
 async fn a_new_partner_gets_running_numbers_through_restarts_late_receipts_and_resends() {
     let out = tempfile::tempdir().expect("a folder");
-    let mut office = Office::new(json!({"format": "frontol", "to": out.path()})).await;
+    let mut office = ExchangeRig::new(json!({"format": "frontol", "to": out.path()})).await;
     let mut documents = trade::documents();
     let first_receipt = documents.iter().position(|document| matches!(document, Document::ReceiptClosed(_)));
     let late = documents.remove(first_receipt.expect("a receipt"));
@@ -63,7 +63,7 @@ async fn a_new_partner_gets_running_numbers_through_restarts_late_receipts_and_r
 #[actix::test]
 async fn a_partner_of_an_earlier_release_keeps_the_numbers_that_it_knows() {
     let out = tempfile::tempdir().expect("a folder");
-    let office = Office::new(json!({"format": "frontol", "to": out.path()})).await;
+    let office = ExchangeRig::new(json!({"format": "frontol", "to": out.path()})).await;
     office.partner.run_now().await.expect("the partner has a journal");
     for statement in DOWNGRADE {
         office.database.writer.execute_unprepared(statement).await.expect("downgraded");

@@ -11,7 +11,7 @@ use serde_json::json;
 use super::catalogue::ONE_PRICE;
 use super::{FORMAT, documents_of, text};
 use crate::dom::{self, Node};
-use crate::office::Office;
+use crate::office::ExchangeRig;
 use crate::trade;
 
 const PASSWORD: &str = "the password of the ERP";
@@ -31,14 +31,15 @@ fn count_in(message: &Node, field: &str) -> usize {
 }
 
 struct Erp {
-    office: Office,
+    office: ExchangeRig,
     url: String,
 }
 
 impl Erp {
     async fn new() -> Erp {
         let options = json!({ "shops": { "Main & Co": 7 } });
-        let office = Office::new(json!({ "format": FORMAT, "user": "erp", "password": PASSWORD, "options": options }));
+        let office =
+            ExchangeRig::new(json!({ "format": FORMAT, "user": "erp", "password": PASSWORD, "options": options }));
         let office = office.await;
         Erp { url: format!("{}/SET-ERPIntegration", office.serve()), office }
     }
@@ -114,7 +115,7 @@ async fn only_a_listed_address_may_call_without_a_password() {
         ("192.0.2.7", ("X-Forwarded-For", "192.0.2.7"), 401),
         ("127.0.0.1", ("Origin", "null"), 401),
     ] {
-        let office = Office::new(json!({ "format": FORMAT, "allow_from": [listed] })).await;
+        let office = ExchangeRig::new(json!({ "format": FORMAT, "allow_from": [listed] })).await;
         let client = harness::http_client();
         let url = office.serve();
         let call = client.post(format!("{url}/SET-ERPIntegration/{GOODS}")).header(header, value);
@@ -164,7 +165,7 @@ async fn a_push_is_repeated_unchanged_until_the_erp_returns_true() {
     };
     let server = HttpServer::new(move || App::new().default_service(actix_web::web::to(receive.clone())));
     let server = server.workers(1).disable_signals().bind("127.0.0.1:0").unwrap();
-    let office = Office::new(json!({ "format": FORMAT, "to": format!("http://{}/", server.addrs()[0]) })).await;
+    let office = ExchangeRig::new(json!({ "format": FORMAT, "to": format!("http://{}/", server.addrs()[0]) })).await;
     actix::spawn(server.run());
     office.record(&trade::documents()).await;
     for reason in ["locked", "not a SOAP envelope", "disk full"] {
