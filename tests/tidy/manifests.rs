@@ -73,13 +73,13 @@ fn allowed(name: &str) -> Option<Vec<&'static str>> {
         .concat()
     };
     Some(match name {
-        "domain" | "codec" | "migrations" | "typeface" | "harness" => vec![],
+        "domain" | "codec" | "migrations" | "typeface" => vec![],
         "pdf" => vec!["typeface"],
         "messages" => vec!["domain", "codec"],
         "devices" | "sheets" => vec!["domain"],
         "emulators" => vec!["domain", "devices"],
         "tui" => vec!["domain", "messages", "runtime", "web", "devices"],
-        "runtime" => vec!["domain", "messages"],
+        "runtime" | "harness" => vec!["domain", "messages"],
         "link" => vec!["domain", "messages", "runtime", "migrations", "db"],
         "db" => vec!["migrations"],
         "trade" => vec!["domain", "messages", "link", "migrations", "db"],

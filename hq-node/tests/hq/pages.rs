@@ -12,7 +12,6 @@ use hq_node::settings::HqSettings;
 use link::apply::{Apply, ApplyOutcome};
 use link::document::{Origin, ReceivedDocument};
 use messages::v1::document::{Document, ShiftOpened};
-use messages::v1::receipt::Receipt;
 use processing::machine::date_of;
 use program::hq_location::DATABASE_FILE;
 use reqwest::header::{COOKIE, LOCATION, ORIGIN, SET_COOKIE};
@@ -82,15 +81,7 @@ impl Office {
 
 /// A receipt of till 1 arrives from `store`.
 pub(crate) async fn sell(node: &HqNode, store: &str, at: DateTime<FixedOffset>, sequence: u64, price: &str) {
-    let receipt: Receipt = serde_json::from_value(json!({
-        "uid": uuid::Uuid::now_v7(), "store": store, "till": 1, "sequence": sequence, "shift": 1,
-        "business_day": at.date_naive(), "kind": "sale", "at": at, "operator": "7",
-        "lines": [{"line": 1, "code": "10", "name": "Bread", "quantity": "1", "unit_price": price, "discount": "0.00",
-            "amount": price, "vat_rate": "none", "vat": "0.00", "voided": false}],
-        "discount": "0.00", "rounding": "0.00", "total": price, "vat": [], "change": "0.00", "fiscal": null,
-        "tenders": [{"tender": "cash", "amount": price}],
-    }))
-    .unwrap();
+    let receipt = harness::receipt::bread_sale(store, sequence, at, price);
     apply(node, store, sequence, &Document::ReceiptClosed(Box::new(receipt))).await;
 }
 

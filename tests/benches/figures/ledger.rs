@@ -6,18 +6,16 @@ use std::time::{Duration, Instant};
 use backoffice::ledger::TradeLedger;
 use db::database::Database;
 use db::scratch;
-use domain::ids::{ItemCode, OperatorNumber, ReceiptId, StoreId, TillId};
+use domain::ids::{StoreId, TillId};
 use domain::money::Money;
-use domain::quantity::{Quantity, Unit};
-use domain::receipt::ReceiptKind;
-use domain::tender::TenderKind;
+use domain::quantity::Quantity;
 use domain::vat::VatRate;
 use link::apply::{Peer, PeerRole};
 use link::chain::{BodyHash, ChainPosition};
 use link::document::{BATCH_DOCUMENTS_MAX, NumberedDocument, Origin, ReceivedDocument};
 use link::inbox;
 use messages::v1::document::Document;
-use messages::v1::receipt::{Receipt, ReceiptLine, ReceiptTender, VatSum};
+use messages::v1::receipt::Receipt;
 use migrations::link::{inbox_cursor, origin_head};
 use migrations::trade::{receipt, sales_hour, sales_item, sales_tender, sales_vat, till_state};
 use sea_orm::{ConnectionTrait, DbBackend, EntityTrait, IdenStatic, Iterable, ModelTrait, Statement, Value};
@@ -131,81 +129,16 @@ pub(crate) fn item_code(item: u64) -> String {
 
 /// Like [`receipt`], with the item that `item_of` names for each line.
 pub(crate) fn receipt_of_items(store: &str, number: u64, item_of: impl Fn(u32) -> u64) -> Receipt {
-    let lines: Vec<ReceiptLine> = (1..=LINES)
-        .map(|line| {
-            let item = item_of(line);
-            let amount = Money::from_minor(i64::try_from(100 + item).expect("small"));
-            let vat_rate = VatRate::percent(if item.is_multiple_of(3) { 10 } else { 22 });
-            ReceiptLine {
-                line,
-                code: ItemCode(item_code(item)),
-                name: format!("Goods number {item}"),
-                quantity: Quantity::ONE,
-                unit_price: amount.into(),
-                discount: Money::ZERO,
-                amount,
-                vat_rate,
-                vat: vat_rate.contained_in(amount),
-                taxes: Vec::new(),
-                voided: false,
-                of_line: None,
-                mark: None,
-                deposit_of: None,
-                group: None,
-                unit: Unit::Piece,
-                points: Money::ZERO,
-                off: Vec::new(),
-                load: false,
-                ticket: None,
-                facts: Default::default(),
-                fiscal: Default::default(),
-            }
-        })
-        .collect();
-    let total = lines.iter().map(|line| line.amount).sum();
-    let mut vat: Vec<VatSum> = Vec::new();
-    for line in &lines {
-        match vat.iter_mut().find(|sum| sum.rate == line.vat_rate) {
-            Some(sum) => sum.amount += line.vat,
-            None => vat.push(VatSum { rate: line.vat_rate, amount: line.vat }),
-        }
-    }
+    let lines = (1..=LINES).map(|line| {
+        let item = item_of(line);
+        let price = Money::from_minor(i64::try_from(100 + item).expect("small"));
+        let vat_rate = VatRate::percent(if item.is_multiple_of(3) { 10 } else { 22 });
+        harness::receipt::line(line, &item_code(item), &format!("Goods number {item}"), Quantity::ONE, price, vat_rate)
+    });
     let seconds = 1_764_000_000 + i64::try_from(number).expect("small") * 20;
     let at = chrono::DateTime::from_timestamp(seconds, 0).expect("a time").fixed_offset();
-    Receipt {
-        uid: ReceiptId(Uuid::now_v7()),
-        store: StoreId::new(store).expect("a code"),
-        till: TillId(1),
-        sequence: number,
-        shift: u32::try_from(seconds / 86_400 - 20_415).expect("one for each day"),
-        business_day: at.date_naive(),
-        kind: ReceiptKind::Sale,
-        at,
-        operator: OperatorNumber("7".to_owned()),
-        discount: Money::ZERO,
-        rounding: Money::ZERO,
-        total,
-        vat,
-        tax: None,
-        lines,
-        tenders: vec![ReceiptTender::new(TenderKind::Cash, total)],
-        change: Money::ZERO,
-        fiscal: None,
-        of: None,
-        of_number: None,
-        of_fiscal: None,
-        customer: None,
-        discounts: Vec::new(),
-        reductions: Vec::new(),
-        approvals: Vec::new(),
-        recalled: None,
-        accounts: Vec::new(),
-        points: None,
-        promotions: None,
-        price_version: None,
-        order: None,
-        correction: None,
-    }
+    let shift = u32::try_from(seconds / 86_400 - 20_415).expect("one for each day");
+    Receipt { shift, ..harness::receipt::sale(store, number, at, lines.collect()) }
 }
 
 /// Rows of one table, as a flat list of values.

@@ -1,6 +1,7 @@
-//! The seeds, the polling loop and the HTTP client that the tests of all crates share.
+//! The seeds, the polling loop, the HTTP client and the receipts that the tests of all crates share.
 
 pub mod effort;
+pub mod receipt;
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -7,11 +7,11 @@ use backoffice::ledger::TradeLedger;
 use chrono::{DateTime, FixedOffset};
 use db::database::Database;
 use db::scratch;
-use domain::ids::{ItemCode, StoreId, TillId};
+use domain::ids::{ItemCode, OperatorNumber, StoreId, TillId};
 use domain::item::Item;
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::rounding::line_amount;
+use domain::receipt::ReceiptKind;
 use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
 use domain::vat::VatRate;
 use link::apply::{Apply, ApplyOutcome};
@@ -22,7 +22,6 @@ use messages::v1::document::Document as Sent;
 use messages::v1::receipt::Receipt;
 use runtime::clock::Clock;
 use sea_orm::TryGetableMany;
-use serde_json::json;
 use stock::Stock;
 use stock::suppliers::Supplier;
 
@@ -70,18 +69,12 @@ pub fn receipt(
     is_return: bool,
     lines: &[(String, Quantity, Money)],
 ) -> Receipt {
-    let amounts = || lines.iter().map(|(_, quantity, price)| line_amount(*price, *quantity));
-    let total: Money = amounts().sum();
-    let vat: Money = amounts().map(|amount| VAT.contained_in(amount)).sum();
-    let lines = lines.iter().zip(amounts()).zip(1..).map(|(((code, quantity, price), amount), line)| {
-        json!({ "line": line, "code": code, "name": code, "quantity": quantity, "unit_price": price, "discount": "0",
-            "amount": amount, "vat_rate": VAT, "vat": VAT.contained_in(amount), "voided": false })
-    });
-    let receipt = json!({ "uid": uuid::Uuid::now_v7(), "store": store, "till": till, "sequence": sequence, "shift": 1,
-        "business_day": at.date_naive(), "kind": if is_return { "return" } else { "sale" }, "at": at, "operator": "1",
-        "lines": lines.collect::<Vec<_>>(), "discount": "0", "rounding": "0", "total": total, "change": "0",
-        "vat": [{ "rate": VAT, "amount": vat }], "tenders": [{ "tender": "cash", "amount": total }], "fiscal": null });
-    serde_json::from_value(receipt).expect("a receipt")
+    let lines = (1..)
+        .zip(lines)
+        .map(|(number, (code, quantity, price))| harness::receipt::line(number, code, code, *quantity, *price, VAT));
+    let sale = harness::receipt::sale(store, sequence, at, lines.collect());
+    let kind = if is_return { ReceiptKind::Return } else { ReceiptKind::Sale };
+    Receipt { till: TillId(till), kind, operator: OperatorNumber("1".to_owned()), ..sale }
 }
 
 /// Puts goods with these codes into the catalogue.

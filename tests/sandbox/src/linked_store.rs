@@ -26,7 +26,6 @@ use processing::root_client::AccountsSyncRpc;
 use runtime::node::{ChildRef, Node, Tree};
 use runtime::spec::{ChildSpec, Strategy};
 use sea_orm::ConnectionTrait;
-use serde_json::json;
 
 use crate::office::{Office, until_ok};
 
@@ -133,15 +132,7 @@ impl Store {
     }
 
     fn receipt(&self, sequence: u64) -> Receipt {
-        serde_json::from_value(json!({
-            "uid": uuid::Uuid::now_v7(), "store": self.name, "till": 1, "sequence": sequence, "shift": 1,
-            "business_day": "2026-11-25", "kind": "sale", "at": "2026-11-25T09:15:00+03:00", "operator": "7",
-            "lines": [{"line": 1, "code": "10", "name": "Bread", "quantity": "1", "unit_price": "45.50", "discount": "0.00",
-                "amount": "45.50", "vat_rate": "none", "vat": "0.00", "voided": false}],
-            "discount": "0.00", "rounding": "0.00", "total": "45.50", "vat": [], "change": "0.00", "fiscal": null,
-            "tenders": [{"tender": "cash", "amount": "45.50"}],
-        }))
-        .unwrap()
+        harness::receipt::bread_sale(&self.name, sequence, "2026-11-25T09:15:00+03:00".parse().unwrap(), "45.50")
     }
 
     pub fn sold(&self) -> u64 {

@@ -9,9 +9,8 @@ use backoffice::{incidents, rebuild};
 use chrono::{DateTime, FixedOffset, TimeDelta};
 use db::database::{Database, Location};
 use db::scratch;
-use domain::ids::{ItemCode, OperatorNumber, ReceiptId, StoreId, TillId};
+use domain::ids::{OperatorNumber, ReceiptId, StoreId, TillId};
 use domain::money::Money;
-use domain::quantity::{Quantity, Unit};
 use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
@@ -53,82 +52,14 @@ fn at(text: &str) -> DateTime<FixedOffset> {
 
 /// A sale of lines "code quantity price rate" at a store's till 1, paid by `tender`.
 fn sale(store: &str, sequence: u64, when: &str, tender: TenderKind, lines: &[(&str, &str, &str, &str)]) -> Receipt {
-    let lines: Vec<ReceiptLine> = (1..)
-        .zip(lines)
-        .map(|(line, (code, quantity, price, rate))| {
-            let quantity: Quantity = quantity.parse().unwrap();
-            let unit_price = money(price);
-            let amount = domain::rounding::line_amount(unit_price, quantity);
-            let vat_rate: VatRate = rate.parse().unwrap();
-            ReceiptLine {
-                line,
-                code: ItemCode((*code).to_owned()),
-                name: format!("Item {code}"),
-                quantity,
-                unit_price: unit_price.into(),
-                discount: Money::ZERO,
-                amount,
-                vat_rate,
-                vat: vat_rate.contained_in(amount),
-                taxes: Vec::new(),
-                voided: false,
-                of_line: None,
-                mark: None,
-                deposit_of: None,
-                group: None,
-                unit: Unit::Piece,
-                points: Money::ZERO,
-                off: Vec::new(),
-                load: false,
-                ticket: None,
-                facts: Default::default(),
-                fiscal: Default::default(),
-            }
-        })
-        .collect();
-    let mut vat: Vec<VatSum> = Vec::new();
-    for line in &lines {
-        match vat.iter_mut().find(|sum| sum.rate == line.vat_rate) {
-            Some(sum) => sum.amount += line.vat,
-            None => vat.push(VatSum { rate: line.vat_rate, amount: line.vat }),
-        }
-    }
-    let total: Money = lines.iter().map(|line| line.amount).sum();
-    let at = at(when);
-    Receipt {
-        uid: ReceiptId(Uuid::new_v5(&Uuid::NAMESPACE_OID, format!("{store}/{sequence}").as_bytes())),
-        store: StoreId::new(store).unwrap(),
-        till: TillId(1),
-        sequence,
-        shift: 1,
-        business_day: at.date_naive(),
-        kind: ReceiptKind::Sale,
-        at,
-        operator: OperatorNumber("7".to_owned()),
-        lines,
-        discount: Money::ZERO,
-        rounding: Money::ZERO,
-        total,
-        vat,
-        tax: None,
-        tenders: vec![ReceiptTender::new(tender, total)],
-        change: Money::ZERO,
-        fiscal: None,
-        of: None,
-        of_number: None,
-        of_fiscal: None,
-        customer: None,
-        discounts: Vec::new(),
-        reductions: Vec::new(),
-        approvals: Vec::new(),
-        recalled: None,
-        accounts: Vec::new(),
-        points: None,
-        promotions: None,
-        price_version: None,
-        order: None,
-        correction: None,
-    }
+    let lines = (1..).zip(lines).map(|(number, (code, quantity, price, rate))| {
+        let name = format!("Item {code}");
+        harness::receipt::line(number, code, &name, quantity.parse().unwrap(), money(price), rate.parse().unwrap())
+    });
+    let mut receipt = harness::receipt::sale(store, sequence, at(when), lines.collect());
+    receipt.uid = ReceiptId(Uuid::new_v5(&Uuid::NAMESPACE_OID, format!("{store}/{sequence}").as_bytes()));
+    receipt.tenders[0].tender = tender;
+    receipt
 }
 
 /// The receipt as till `till` made it.

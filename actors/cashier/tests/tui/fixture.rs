@@ -10,11 +10,10 @@ use cashier::promotion_texts::PromotionTexts;
 use cashier::shop::ShopKeys;
 use cashier::texts::ScreenTexts;
 use chrono::{DateTime, FixedOffset};
-use domain::ids::{ItemCode, OperatorNumber, ReceiptId, StoreId, TillId};
+use domain::ids::{ItemCode, ReceiptId, StoreId, TillId};
 use domain::money::Money;
 use domain::quantity::{Quantity, Unit};
 use domain::receipt::ReceiptKind;
-use domain::rounding::line_amount;
 use domain::sale_error::SaleError;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
@@ -47,32 +46,9 @@ pub(crate) fn now() -> DateTime<FixedOffset> {
 }
 
 pub(crate) fn line(number: u32, name: &str, of: &str, price: &str) -> ReceiptLine {
-    let unit_price = money(price);
-    let quantity = quantity(of);
-    ReceiptLine {
-        line: number,
-        code: ItemCode(format!("{number:06}")),
-        name: name.to_owned(),
-        quantity,
-        unit_price: unit_price.into(),
-        discount: Money::ZERO,
-        amount: line_amount(unit_price, quantity),
-        vat_rate: VatRate::percent(10),
-        vat: Money::ZERO,
-        taxes: Vec::new(),
-        voided: false,
-        of_line: None,
-        mark: None,
-        deposit_of: None,
-        group: None,
-        unit: Unit::Piece,
-        points: Money::ZERO,
-        off: Vec::new(),
-        load: false,
-        ticket: None,
-        facts: Default::default(),
-        fiscal: Default::default(),
-    }
+    let code = format!("{number:06}");
+    let taxed = harness::receipt::line(number, &code, name, quantity(of), money(price), VatRate::percent(10));
+    ReceiptLine { vat: Money::ZERO, ..taxed }
 }
 
 pub(crate) fn empty() -> TillView {
@@ -163,37 +139,16 @@ pub(crate) fn sum(view: &mut TillView) {
 pub(crate) fn closed(view: &TillView, given: &str) -> Receipt {
     Receipt {
         uid: ReceiptId(uuid::Uuid::nil()),
-        store: view.store.clone(),
         till: view.till,
-        sequence: view.sequence,
         shift: 118,
-        business_day: now().date_naive(),
         kind: view.kind,
-        at: now(),
-        operator: OperatorNumber("7".into()),
-        lines: view.lines.clone(),
         discount: view.discount,
-        rounding: Money::ZERO,
         total: view.total,
         vat: Vec::new(),
-        tax: None,
         tenders: vec![ReceiptTender::new(TenderKind::Cash, money(given))],
         change: money(given) - view.total,
-        fiscal: None,
-        of: None,
-        of_number: None,
-        of_fiscal: None,
         customer: view.customer.clone(),
-        discounts: Vec::new(),
-        reductions: Vec::new(),
-        approvals: Vec::new(),
-        recalled: None,
-        accounts: Vec::new(),
-        points: None,
-        promotions: None,
-        price_version: None,
-        order: None,
-        correction: None,
+        ..harness::receipt::sale(view.store.as_str(), view.sequence, now(), view.lines.clone())
     }
 }
 

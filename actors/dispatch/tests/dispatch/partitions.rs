@@ -6,6 +6,8 @@ use std::sync::Mutex;
 use actix_web::web::{Data, to};
 use actix_web::{App, HttpRequest, HttpResponse, HttpServer};
 use db::{QueryExt, node_settings};
+use domain::receipt::off::{Deduction, OffBy};
+use harness::receipt::bread_sale;
 use messages::v1::receipt::Receipt;
 use nix::sys::signal::Signal;
 use sandbox::in_system;
@@ -14,7 +16,6 @@ use sandbox::office::{Office, until_ok};
 use sandbox::webhooks::SECRET;
 use serde_json::{Value, json};
 use tokio::sync::watch;
-use uuid::Uuid;
 
 const BATCH_EVENTS: usize = 20;
 
@@ -80,19 +81,14 @@ async fn set_partners(office: &Office, names: &[&str]) {
 }
 
 fn promoted_receipt(store: &str, sequence: u64) -> Receipt {
-    let receipt = json!({
-        "uid": Uuid::now_v7(), "store": store, "till": 1, "sequence": sequence, "shift": 1,
-        "business_day": "2026-11-25", "kind": "sale", "at": "2026-11-25T09:15:00+03:00", "operator": "7",
-        "lines": [{
-            "line": 1, "code": "10", "name": "Bread", "quantity": "1", "unit_price": "45.50", "discount": "5.50",
-            "amount": "40.00", "vat_rate": "none", "vat": "0.00", "voided": false,
-            "off": [{ "by": { "promotion": 7 }, "amount": "5.50" }],
-        }],
-        "discount": "5.50", "rounding": "0.00", "total": "40.00", "vat": [], "change": "0.00", "fiscal": null,
-        "tenders": [{ "tender": "cash", "amount": "40.00" }],
-        "promotions": { "uses": [{ "key": "7/all", "max": 1_000_000 }] },
-    });
-    serde_json::from_value(receipt).unwrap()
+    let mut receipt = bread_sale(store, sequence, "2026-11-25T09:15:00+03:00".parse().unwrap(), "40.00");
+    receipt.discount = "5.50".parse().unwrap();
+    receipt.promotions = serde_json::from_value(json!({ "uses": [{ "key": "7/all", "max": 1_000_000 }] })).unwrap();
+    let bread = &mut receipt.lines[0];
+    bread.unit_price = (bread.amount + receipt.discount).into();
+    bread.discount = receipt.discount;
+    bread.off = vec![Deduction { by: OffBy::Promotion(7), amount: receipt.discount }];
+    receipt
 }
 
 async fn sell(stores: &[Store], count: u64, sold: &mut Vec<Receipt>) {

@@ -3,15 +3,15 @@
 use chrono::DateTime;
 use devices::printer::escpos::to_text;
 use domain::fiscal_code::FiscalCode;
-use domain::ids::{ItemCode, OperatorNumber, ReceiptId, StoreId, TillId};
+use domain::ids::{ReceiptId, TillId};
 use domain::money::Money;
-use domain::quantity::{Quantity, Unit};
+use domain::quantity::Quantity;
 use domain::receipt::off::{Deduction, OffBy};
 use domain::receipt::{PaymentProof, ReceiptKind};
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use expect_test::expect_file;
-use messages::v1::receipt::{FiscalProof, ManualDiscount, Receipt, ReceiptLine, ReceiptPoints, ReceiptTender, VatSum};
+use messages::v1::receipt::{FiscalProof, ManualDiscount, Receipt, ReceiptLine, ReceiptPoints, ReceiptTender};
 use messages::v1::settings::ReceiptText;
 
 use super::{PrintContext, receipt};
@@ -46,84 +46,17 @@ pub(super) fn paper() -> PrintContext {
 
 pub(super) fn line(number: u32, name: &str, quantity: i64, price: i64, discount: i64, rate: VatRate) -> ReceiptLine {
     let amount = Money::from_minor((quantity * price + 500) / 1000 - discount);
-    ReceiptLine {
-        line: number,
-        code: ItemCode(number.to_string()),
-        name: name.to_owned(),
-        quantity: Quantity::from_thousandths(quantity),
-        unit_price: Money::from_minor(price).into(),
-        discount: Money::from_minor(discount),
-        amount,
-        vat_rate: rate,
-        vat: rate.contained_in(amount),
-        taxes: Vec::new(),
-        voided: false,
-        of_line: None,
-        mark: None,
-        deposit_of: None,
-        group: None,
-        unit: Unit::Piece,
-        points: Money::ZERO,
-        off: Vec::new(),
-        load: false,
-        ticket: None,
-        facts: Default::default(),
-        fiscal: Default::default(),
-    }
+    let quantity = Quantity::from_thousandths(quantity);
+    let full = harness::receipt::line(number, &number.to_string(), name, quantity, Money::from_minor(price), rate);
+    ReceiptLine { discount: Money::from_minor(discount), amount, vat: rate.contained_in(amount), ..full }
 }
 
 /// A receipt of these lines with the sums that they make, paid in cash exactly.
 pub(super) fn receipt_of(kind: ReceiptKind, lines: Vec<ReceiptLine>) -> Receipt {
-    let live = || lines.iter().filter(|line| !line.voided);
-    let total: Money = live().map(|line| line.amount).sum();
-    let mut vat: Vec<VatSum> = Vec::new();
-    for line in live() {
-        match vat.iter_mut().find(|sum| sum.rate == line.vat_rate) {
-            Some(sum) => sum.amount += line.vat,
-            None => vat.push(VatSum { rate: line.vat_rate, amount: line.vat }),
-        }
-    }
-    vat.sort_by_key(|sum| sum.rate);
     let at = DateTime::parse_from_rfc3339("2026-01-15T14:05:33+03:00").expect("a time");
-    Receipt {
-        uid: ReceiptId(uuid::Uuid::nil()),
-        store: StoreId::new("S0012").expect("a store"),
-        till: TillId(3),
-        sequence: 1204,
-        shift: 87,
-        business_day: at.date_naive(),
-        kind,
-        at,
-        operator: OperatorNumber("7".to_owned()),
-        discount: live().map(|line| line.discount).sum(),
-        rounding: Money::ZERO,
-        total,
-        vat,
-        tax: None,
-        tenders: vec![ReceiptTender::new(TenderKind::Cash, total)],
-        change: Money::ZERO,
-        fiscal: Some(FiscalProof {
-            device: "7281440500004312".into(),
-            number: 12,
-            sign: "1234567890".into(),
-            url: None,
-        }),
-        of: None,
-        of_number: None,
-        of_fiscal: None,
-        customer: None,
-        discounts: Vec::new(),
-        approvals: Vec::new(),
-        recalled: None,
-        reductions: Vec::new(),
-        accounts: Vec::new(),
-        points: None,
-        promotions: None,
-        price_version: None,
-        order: None,
-        lines,
-        correction: None,
-    }
+    let proof = FiscalProof { device: "7281440500004312".into(), number: 12, sign: "1234567890".into(), url: None };
+    let sale = harness::receipt::sale("S0012", 1204, at, lines);
+    Receipt { uid: ReceiptId(uuid::Uuid::nil()), till: TillId(3), shift: 87, kind, fiscal: Some(proof), ..sale }
 }
 
 fn names(language: &str) -> [&'static str; 5] {

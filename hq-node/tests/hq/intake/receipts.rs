@@ -1,10 +1,12 @@
 //! Receipts of other systems' tills.
 
 use backoffice::reports;
+use domain::ids::ReceiptId;
 use expect_test::expect;
+use harness::receipt::bread_sale;
 use messages::v1::exchange::{ForeignReceipt, ImportRecord};
+use messages::v1::receipt::Receipt;
 use sea_orm::ConnectionTrait;
-use serde_json::json;
 use uuid::Uuid;
 use web::report::ReportArguments;
 
@@ -12,17 +14,8 @@ use super::with_office;
 
 /// All have the number 1, as on tills that start again every shift.
 fn receipt(id: u128, workstation: &str, total: &str, change: impl FnOnce(&mut ForeignReceipt)) -> ImportRecord {
-    let receipt = json!({
-        "uid": Uuid::from_u128(id), "store": "S1", "till": 1, "sequence": 1, "shift": 0, "kind": "sale",
-        "business_day": "2019-03-01", "at": "2019-03-01T10:00:00+03:00", "operator": "7",
-        "lines": [{
-            "line": 1, "code": "TEA", "name": "Tea", "quantity": "1", "unit_price": total, "discount": "0",
-            "amount": total, "vat_rate": "none", "vat": "0", "voided": false
-        }],
-        "discount": "0", "rounding": "0", "total": total, "vat": [], "change": "0",
-        "tenders": [{ "tender": "cash", "amount": total }]
-    });
-    let receipt = serde_json::from_value(receipt).unwrap();
+    let sale = bread_sale("S1", 1, "2019-03-01T10:00:00+03:00".parse().unwrap(), total);
+    let receipt = Receipt { uid: ReceiptId(Uuid::from_u128(id)), shift: 0, ..sale };
     let mut foreign = ForeignReceipt { workstation: workstation.into(), cancelled: false, receipt };
     change(&mut foreign);
     ImportRecord::Receipt(Box::new(foreign))

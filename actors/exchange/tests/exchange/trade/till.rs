@@ -302,17 +302,14 @@ impl Till {
             ..v1::ReceiptTender::new(paid.kind, paid.amount)
         };
         let reductions = receipt.reductions().iter();
+        let lines = receipt.lines().iter().map(line).collect();
         v1::Receipt {
             uid: opening.uid,
-            store: self.store.clone(),
             till: self.till,
-            sequence: opening.sequence,
             shift: opening.shift,
             business_day: DAY,
             kind: opening.kind,
-            at: self.now,
             operator: opening.operator.clone(),
-            lines: receipt.lines().iter().map(line).collect(),
             discount: receipt.discount(),
             rounding: receipt.rounding(),
             total: receipt.total(),
@@ -320,23 +317,13 @@ impl Till {
             tax: Some(receipt.tax_summary()).filter(|summary| !summary.is_plain()).map(Box::new),
             tenders: receipt.tenders().iter().map(tender).collect(),
             change: receipt.change(),
-            fiscal: None,
             of: opening.of,
-            of_number: None,
-            of_fiscal: None,
             customer: receipt.customer().map(str::to_owned),
             discounts: receipt.discounts().iter().map(discount).collect(),
             reductions: reductions
                 .map(|(&line, &(quantity, amount))| v1::QuantityReduction { line, quantity, amount })
                 .collect(),
-            approvals: Vec::new(),
-            recalled: None,
-            accounts: Vec::new(),
-            points: None,
-            promotions: None,
-            price_version: None,
-            order: None,
-            correction: None,
+            ..harness::receipt::sale(self.store.as_str(), opening.sequence, self.now, lines)
         }
     }
 }
