@@ -8,9 +8,10 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use reqwest::Method;
 use runtime::node::Tree;
+use sandbox::cluster::HqCluster;
 use sandbox::in_system;
 use sandbox::linked_store::Store;
-use sandbox::office::{Office, until_ok};
+use sandbox::office::until_ok;
 
 /// Counts the orders to try parked documents again; until the first it has one.
 #[derive(Default)]
@@ -31,7 +32,7 @@ impl fleet::LocalNode for Parked {
 #[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
 fn an_alarm_is_raised_once_and_an_order_crosses_from_the_pages_to_the_gateway() {
     in_system(async {
-        let mut office = Office::open().await;
+        let mut office = HqCluster::open().await;
         for (name, roles) in [("gate", "gateway"), ("one", "ingest"), ("web", "root,web")] {
             office.start(name, roles).await;
         }

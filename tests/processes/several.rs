@@ -4,13 +4,13 @@
 
 use migrations::ServerMigrator;
 use nix::sys::signal::Signal;
+use sandbox::cluster::{ALONE, HqCluster};
 use sandbox::linked_store::Store;
-use sandbox::office::{ALONE, Office};
 use sandbox::{PATIENCE, eventually, in_system};
 use sea_orm_migration::MigratorTrait;
 
 /// A gateway, two ingest processes, and a root with pages.
-async fn chain(office: &mut Office) {
+async fn chain(office: &mut HqCluster) {
     for (name, roles) in [("gate", "gateway"), ("one", "ingest"), ("two", "ingest"), ("web", "root,web")] {
         office.start(name, roles).await;
     }
@@ -20,7 +20,7 @@ async fn chain(office: &mut Office) {
 #[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
 fn three_kinds_of_processes_are_one_head_office() {
     in_system(async {
-        let mut office = Office::open().await;
+        let mut office = HqCluster::open().await;
         chain(&mut office).await;
         let stores = Store::several(&office, "gate", 6).await;
         for store in &stores {
@@ -52,7 +52,7 @@ fn three_kinds_of_processes_are_one_head_office() {
 #[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
 fn processes_killed_under_load_lose_and_double_nothing() {
     in_system(async {
-        let mut office = Office::open().await;
+        let mut office = HqCluster::open().await;
         chain(&mut office).await;
         office.start("gate2", "gateway").await;
         let stores = Store::several(&office, "gate gate2", 6).await;
@@ -74,7 +74,7 @@ fn processes_killed_under_load_lose_and_double_nothing() {
 #[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
 fn a_stopped_owner_of_partitions_writes_nothing_when_it_goes_on() {
     in_system(async {
-        let mut office = Office::open().await;
+        let mut office = HqCluster::open().await;
         chain(&mut office).await;
         let stores = Store::several(&office, "gate", 6).await;
         office.shares_are("one two", [32, 32]).await;
@@ -103,7 +103,7 @@ fn a_stopped_owner_of_partitions_writes_nothing_when_it_goes_on() {
 #[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
 fn a_stopped_root_writes_nothing_when_it_goes_on() {
     in_system(async {
-        let mut office = Office::open().await;
+        let mut office = HqCluster::open().await;
         office.start("gate", "gateway").await;
         office.start("first", "root,web").await;
         office.root_is("first").await;
@@ -130,7 +130,7 @@ fn a_stopped_root_writes_nothing_when_it_goes_on() {
 #[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
 fn a_copy_of_a_store_is_refused_at_another_gateway_too() {
     in_system(async {
-        let mut office = Office::open().await;
+        let mut office = HqCluster::open().await;
         chain(&mut office).await;
         office.start("gate2", "gateway").await;
         let stores = Store::several(&office, "gate", 1).await;
@@ -159,7 +159,7 @@ fn a_copy_of_a_store_is_refused_at_another_gateway_too() {
 #[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
 fn processes_that_start_together_migrate_once_and_share_the_work() {
     in_system(async {
-        let mut office = Office::open().await;
+        let mut office = HqCluster::open().await;
         let migrations = office.start_together_on_a_new_database(&["one", "two"], "gateway,ingest,root,web").await;
         assert_eq!(migrations, ServerMigrator::migrations().len());
         office.shares_are("one two", [32, 32]).await;
@@ -187,7 +187,7 @@ fn processes_that_start_together_migrate_once_and_share_the_work() {
 #[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
 fn nats_is_away_and_comes_back_with_nothing() {
     in_system(async {
-        let mut office = Office::open().await;
+        let mut office = HqCluster::open().await;
         chain(&mut office).await;
         let stores = Store::several(&office, "gate", 4).await;
         for store in &stores {
@@ -215,7 +215,7 @@ fn nats_is_away_and_comes_back_with_nothing() {
 #[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
 fn what_nats_loses_in_the_middle_is_offered_again() {
     in_system(async {
-        let mut office = Office::open().await;
+        let mut office = HqCluster::open().await;
         // No process ingests yet: offers stay in the stream.
         office.start("gate", "gateway").await;
         let stores = Store::several(&office, "gate", 4).await;
@@ -234,7 +234,7 @@ fn what_nats_loses_in_the_middle_is_offered_again() {
 #[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
 fn a_database_of_one_transaction_a_second_fills_no_memory() {
     in_system(async {
-        let mut office = Office::open().await;
+        let mut office = HqCluster::open().await;
         office.start("hq", ALONE).await;
         let stores = Store::several(&office, "hq", 3).await;
         stores[0].sell(1).await;
@@ -258,7 +258,7 @@ fn a_database_of_one_transaction_a_second_fills_no_memory() {
 #[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
 fn a_database_that_cannot_be_written_acknowledges_nothing_and_goes_on_by_itself() {
     in_system(async {
-        let mut office = Office::open().await;
+        let mut office = HqCluster::open().await;
         chain(&mut office).await;
         let stores = Store::several(&office, "gate", 3).await;
         for store in &stores {

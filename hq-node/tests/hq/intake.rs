@@ -9,10 +9,10 @@ use std::sync::{Arc, Mutex};
 use domain::vat::VatRate;
 use hq_node::intake::{ChainWriters, ImportWriters};
 use hq_node::node::HqNode;
-use hq_node::settings::HqSettings;
 use link::notifier::Notifier;
 use messages::v1::exchange::{FileIntake, ImportObserver, ImportRecord, ImportWarning, IncomingFile, RecordSource};
 use processing::intake::CustomerIntake;
+use sandbox::office::Office;
 
 #[derive(Default)]
 struct Heard(Mutex<Vec<String>>);
@@ -23,29 +23,27 @@ impl ImportObserver for Heard {
     }
 }
 
-struct Office {
+struct Intake {
     node: HqNode,
     writers: ImportWriters,
     default_vat: Option<VatRate>,
 }
 
 /// On PostgreSQL if the environment names a server.
-fn with_office(test: impl AsyncFnOnce(&mut Office)) {
-    let folder = tempfile::tempdir().unwrap();
+fn with_intake(test: impl AsyncFnOnce(&mut Intake)) {
     runtime::system::run(async {
-        let mut settings = HqSettings::in_process(folder.path());
-        settings.database = db::scratch::address(folder.path(), "hq").await;
-        let node = HqNode::start(settings).await.unwrap();
+        let office = Office::open().await;
+        let node = office.node;
         let customers = CustomerIntake::Running(node.accounts().clone());
         let chain = ChainWriters { customers, ledger: node.database().clone(), committed: Notifier::new() };
         let writers = ImportWriters::of_office(
-            folder.path(),
+            office.folder.path(),
             dataserver::tree::start_importer(node.database(), &node.site().clock).await,
             chain,
         );
-        let mut office = Office { node, writers, default_vat: Some(VatRate::percent(22)) };
-        test(&mut office).await;
-        office.node.shutdown().await;
+        let mut intake = Intake { node, writers, default_vat: Some(VatRate::percent(22)) };
+        test(&mut intake).await;
+        intake.node.shutdown().await;
     });
 }
 
@@ -58,7 +56,7 @@ fn file(records: &[ImportRecord]) -> RecordSource {
     })
 }
 
-impl Office {
+impl Intake {
     /// The oddities and then the outcome, a line each.
     async fn read(&self, source: RecordSource, preview: bool) -> String {
         let heard = Arc::new(Heard::default());

@@ -15,68 +15,21 @@ use messages::v1::document::{Document, ShiftOpened};
 use processing::machine::date_of;
 use program::hq_location::DATABASE_FILE;
 use reqwest::header::{COOKIE, LOCATION, ORIGIN, SET_COOKIE};
-use reqwest::{Client, Method, RequestBuilder, Response, StatusCode, redirect};
+use reqwest::{Method, Response, StatusCode};
 use runtime::clock::Clock;
 use runtime::stats::ActorStatus;
 use runtime::supervisor::SupervisorOrder;
+use sandbox::office::Office;
+use sandbox::visitor::{PASSWORD, with_form};
 use serde_json::{Value, json};
-use web::authentication::ApiClient;
-use web::rights::{ChangeCatalogue, Role, StoreScope, ViewSales};
+use web::rights::{ChangeCatalogue, Role, ViewSales};
 
-const PASSWORD: &str = "correct horse battery";
+const MORNING: &str = "2026-11-25T09:15:00+03:00";
 
-struct Office {
-    node: HqNode,
-    browser: Client,
-    _folder: tempfile::TempDir,
-}
-
-fn token(role: Role) -> String {
-    format!("a-long-token-of-{role}")
-}
-
-impl Office {
-    async fn open() -> Office {
-        let folder = tempfile::tempdir().unwrap();
-        let mut settings = HqSettings::in_process(folder.path());
-        settings.database = scratch::address(folder.path(), DATABASE_FILE).await;
-        settings.admin_password = Some(PASSWORD.to_owned());
-        settings.machines = Role::ALL
-            .into_iter()
-            .map(|role| ApiClient {
-                machine: format!("a machine as {role}"),
-                token: token(role),
-                role,
-                stores: StoreScope::default(),
-            })
-            .collect();
-        let node = HqNode::start(settings).await.unwrap();
-        let browser = harness::http_client_builder().redirect(redirect::Policy::none()).build().unwrap();
-        Office { node, browser, _folder: folder }
-    }
-
-    fn ask(&self, method: Method, path: &str) -> RequestBuilder {
-        self.browser.request(method, format!("http://{}{path}", self.node.addr()))
-    }
-
-    fn get(&self, path: &str) -> RequestBuilder {
-        self.ask(Method::GET, path)
-    }
-
-    fn as_admin(&self, method: Method, path: &str) -> RequestBuilder {
-        self.ask(method, path).bearer_auth(token(Role::HqAdmin))
-    }
-
-    async fn sign_in(&self, name: &str, password: &str) -> Response {
-        let form = format!("name={name}&password={}&next=/sales", password.replace(' ', "+"));
-        let request = self.ask(Method::POST, "/sign-in").header("content-type", "application/x-www-form-urlencoded");
-        request.body(form).send().await.unwrap()
-    }
-
-    /// A receipt arrives from store S1.
-    async fn sell(&self, sequence: u64, price: &str) {
-        sell(&self.node, "S1", "2026-11-25T09:15:00+03:00".parse().unwrap(), sequence, price).await;
-    }
+/// Unlike a visitor's sign-in, this returns the whole answer.
+async fn sign_in(office: &Office, name: &str, password: &str) -> Response {
+    let form = [("name", name), ("password", password), ("next", "/sales")];
+    with_form(office.ask(Method::POST, "/sign-in"), &form).send().await.unwrap()
 }
 
 /// A receipt of till 1 arrives from `store`.
@@ -133,7 +86,7 @@ async fn every_route_has_a_guard_and_a_refusal_names_the_right() {
         let wrong = office.ask(method.clone(), &path).bearer_auth("not a token").send().await.unwrap();
         assert!(!wrong.status().is_success(), "{method} {path}");
         for role in Role::ALL {
-            let asked = office.ask(method.clone(), &path).bearer_auth(token(role)).send();
+            let asked = office.ask_as(role, method.clone(), &path).send();
             let answer = asked.await.unwrap();
             let allowed = role.may(right);
             if path == "/" && role == Role::Storekeeper {
@@ -179,9 +132,9 @@ async fn every_route_has_a_guard_and_a_refusal_names_the_right() {
     assert_eq!(open[4..], descriptions, "only WSDL and OpenAPI");
     // Routes that have their own guard.
     for path in ["/ops", "/ops/tree", "/metrics"] {
-        assert!(!office.get(path).send().await.unwrap().status().is_success(), "{path}");
+        assert!(!office.ask(Method::GET, path).send().await.unwrap().status().is_success(), "{path}");
     }
-    assert_eq!(office.get("/nothing/here").send().await.unwrap().status(), StatusCode::NOT_FOUND);
+    assert_eq!(office.ask(Method::GET, "/nothing/here").send().await.unwrap().status(), StatusCode::NOT_FOUND);
     assert!(!Role::Operator.may(ViewSales) && !Role::HqAnalyst.may(ChangeCatalogue));
     assert_eq!(office.node.site().rights, hq_node::rights::all());
     office.node.shutdown().await;
@@ -191,27 +144,31 @@ async fn every_route_has_a_guard_and_a_refusal_names_the_right() {
 async fn pages_speak_the_language_of_their_visitor() {
     let office = Office::open().await;
     let ask = async |path: &str, header: &str, value: &str| {
-        let request = office.get(path).bearer_auth(token(Role::HqAdmin)).header(header, value);
+        let request = office.as_admin(Method::GET, path).header(header, value);
         request.send().await.unwrap().text().await.unwrap()
     };
     let door = ask("/sign-in", "accept-language", "fr, uk;q=0.8, en;q=0.5").await;
     assert!(door.contains("<html lang=\"uk\">") && door.contains("Пароль"), "{door}");
     let missing = ask("/nothing/here", "cookie", "language=ru").await;
     assert!(missing.contains("Не получилось") && missing.contains("OS-1102"), "{missing}");
-    let session = office.sign_in("admin", PASSWORD).await.headers()[SET_COOKIE].to_str().unwrap().to_owned();
+    let session = sign_in(&office, "admin", PASSWORD).await.headers()[SET_COOKIE].to_str().unwrap().to_owned();
     let session = session.split(';').next().unwrap();
     for (language, word) in [("en", "Till settings"), ("ru", "Настройки касс"), ("uk", "Налаштування кас")]
     {
         let cookie = format!("{session}; language={language}");
-        let page = office.get("/tills/settings").header("cookie", &cookie).send().await.unwrap().text().await.unwrap();
+        let page = office
+            .ask(Method::GET, "/tills/settings")
+            .header("cookie", &cookie)
+            .send()
+            .await
+            .unwrap()
+            .text()
+            .await
+            .unwrap();
         assert!(page.contains(&format!("<html lang=\"{language}\">")) && page.contains(word), "{page}");
     }
-    let choose = office.browser.post(format!("{}/language", office.node.pages_url()));
-    let choose = choose
-        .header("referer", "http://elsewhere.example/stores?x=1")
-        .header("content-type", "application/x-www-form-urlencoded")
-        .body("language=ru");
-    let chosen = choose.send().await.unwrap();
+    let choose = office.ask(Method::POST, "/language").header("referer", "http://elsewhere.example/stores?x=1");
+    let chosen = with_form(choose, &[("language", "ru")]).send().await.unwrap();
     assert_eq!(chosen.headers()[LOCATION], "/stores?x=1");
     assert!(chosen.headers()[SET_COOKIE].to_str().unwrap().starts_with("language=ru; "));
     office.node.shutdown().await;
@@ -220,13 +177,13 @@ async fn pages_speak_the_language_of_their_visitor() {
 #[actix_web::test]
 async fn people_sign_in_and_out_and_guessing_gets_slow() {
     let office = Office::open().await;
-    let right = office.sign_in("admin", PASSWORD).await;
+    let right = sign_in(&office, "admin", PASSWORD).await;
     assert_eq!(right.status(), StatusCode::SEE_OTHER);
     assert_eq!(right.headers()[LOCATION], "/sales");
     let set = right.headers()[SET_COOKIE].to_str().unwrap();
     assert!(set.contains("HttpOnly") && set.contains("SameSite=Strict"), "{set}");
     let session = cookie(&right);
-    let page = office.get("/").header(COOKIE, &session).send().await.unwrap();
+    let page = office.ask(Method::GET, "/").header(COOKIE, &session).send().await.unwrap();
     assert_eq!(page.status(), StatusCode::OK);
     let policy = page.headers()["content-security-policy"].to_str().unwrap().to_owned();
     assert!(policy.starts_with("default-src 'none'") && !policy.contains("unsafe"), "{policy}");
@@ -242,13 +199,13 @@ async fn people_sign_in_and_out_and_guessing_gets_slow() {
     assert_eq!(out().send().await.unwrap().status(), StatusCode::FORBIDDEN);
     let here = format!("http://{}", office.node.addr());
     assert_eq!(out().header(ORIGIN, here).send().await.unwrap().status(), StatusCode::SEE_OTHER);
-    let after = office.get("/").header(COOKIE, &session).send().await.unwrap();
+    let after = office.ask(Method::GET, "/").header(COOKIE, &session).send().await.unwrap();
     assert_eq!(after.status(), StatusCode::SEE_OTHER, "the session is over everywhere");
 
     for _ in 0..3 {
-        assert_eq!(office.sign_in("admin", "wrong").await.status(), StatusCode::UNAUTHORIZED);
+        assert_eq!(sign_in(&office, "admin", "wrong").await.status(), StatusCode::UNAUTHORIZED);
     }
-    let slow = office.sign_in("admin", PASSWORD).await;
+    let slow = sign_in(&office, "admin", PASSWORD).await;
     assert_eq!(slow.status(), StatusCode::TOO_MANY_REQUESTS);
     assert!(slow.text().await.unwrap().contains("Too many wrong passwords: wait 1 s"));
     office.node.shutdown().await;
@@ -257,7 +214,7 @@ async fn people_sign_in_and_out_and_guessing_gets_slow() {
 #[actix_web::test]
 async fn the_address_after_the_sign_in_stays_here() {
     let office = Office::open().await;
-    let refused = office.get("/sales?by=store").send().await.unwrap();
+    let refused = office.ask(Method::GET, "/sales?by=store").send().await.unwrap();
     assert_eq!(refused.headers()[LOCATION], "/sign-in?next=/sales%3Fby%3Dstore");
     for foreign in ["https://evil.example", "//evil.example", "/\\evil.example"] {
         assert_eq!(web::layout::next_address(foreign), "/");
@@ -323,8 +280,8 @@ async fn items_by_the_interface_and_a_file_with_a_bad_row() {
 #[actix_web::test]
 async fn the_sales_report_in_every_form() {
     let office = Office::open().await;
-    office.sell(1, "10.00").await;
-    office.sell(2, "2.50").await;
+    sell(&office.node, "S1", MORNING.parse().unwrap(), 1, "10.00").await;
+    sell(&office.node, "S1", MORNING.parse().unwrap(), 2, "2.50").await;
     let get = async |path: &str| office.as_admin(Method::GET, path).send().await.unwrap();
     let csv = get("/api/v1/reports/sales?by=store&format=csv").await;
     assert!(csv.headers()["content-type"].to_str().unwrap().starts_with("text/csv"));
@@ -354,7 +311,7 @@ async fn the_sales_report_in_every_form() {
 #[actix_web::test]
 async fn every_report_is_a_page_and_a_file() {
     let office = Office::open().await;
-    office.sell(1, "10.00").await;
+    sell(&office.node, "S1", MORNING.parse().unwrap(), 1, "10.00").await;
     let get = async |path: &str| office.as_admin(Method::GET, path).send().await.unwrap();
     let index = get("/reports").await.text().await.unwrap();
     let served = Vec::from_iter(office.node.site().reports.all().iter().map(|report| report.spec));
@@ -407,13 +364,13 @@ async fn a_page_stays_fresh() {
 #[actix_web::test]
 async fn a_node_without_its_database_is_not_ready() {
     let office = Office::open().await;
-    assert_eq!(office.get("/health/ready").send().await.unwrap().status(), StatusCode::OK);
+    assert_eq!(office.ask(Method::GET, "/health/ready").send().await.unwrap().status(), StatusCode::OK);
     office.node.database().clone().close().await.unwrap();
-    let refused = office.get("/health/ready").send().await.unwrap();
+    let refused = office.ask(Method::GET, "/health/ready").send().await.unwrap();
     assert_eq!(refused.status(), StatusCode::SERVICE_UNAVAILABLE);
     let said = refused.text().await.unwrap();
     assert!(said.contains("the database: "), "{said}");
-    assert_eq!(office.get("/health/live").send().await.unwrap().status(), StatusCode::OK);
+    assert_eq!(office.ask(Method::GET, "/health/live").send().await.unwrap().status(), StatusCode::OK);
     office.node.shutdown().await;
 }
 

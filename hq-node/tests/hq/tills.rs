@@ -14,92 +14,14 @@ use std::path::Path;
 use std::process::Command;
 
 use dataserver::{browse, pin, sections};
-use db::scratch;
 use domain::ids::StoreId;
 use domain::rights::{Permissions, TillRight};
-use hq_node::node::HqNode;
-use hq_node::settings::HqSettings;
 use messages::v1::catalogue;
 use messages::v1::settings::Roles;
-use program::hq_location::DATABASE_FILE;
-use reqwest::header::LOCATION;
-use reqwest::{Client, Method, RequestBuilder, StatusCode, redirect};
+use reqwest::{Method, StatusCode};
+use sandbox::office::Office;
 use serde_json::{Value, json};
-use web::authentication::ApiClient;
-use web::rights::{Role, StoreScope};
-
-/// The token of an `hq_admin` that is bound to the store North.
-const NORTH_TOKEN: &str = "a-long-token-of-north";
-
-struct Office {
-    node: HqNode,
-    browser: Client,
-    /// It is `None` for SQLite.
-    database_url: Option<String>,
-    folder: tempfile::TempDir,
-}
-
-fn token(role: Role) -> String {
-    format!("a-long-token-of-{role}")
-}
-
-/// A form as a browser sends it.
-fn encoded(fields: &[(&str, &str)]) -> String {
-    let escaped = |text: &str| -> String {
-        let plain = |byte: u8| byte.is_ascii_alphanumeric();
-        text.bytes()
-            .map(|byte| if plain(byte) { char::from(byte).to_string() } else { format!("%{byte:02X}") })
-            .collect()
-    };
-    fields.iter().map(|(name, text)| format!("{}={}", escaped(name), escaped(text))).collect::<Vec<_>>().join("&")
-}
-
-impl Office {
-    async fn open() -> Office {
-        let folder = tempfile::tempdir().unwrap();
-        let mut settings = HqSettings::in_process(folder.path());
-        let database_url = scratch::address(folder.path(), DATABASE_FILE).await;
-        settings.database.clone_from(&database_url);
-        settings.admin_password = Some("correct horse battery".to_owned());
-        let machine = |role| ApiClient {
-            machine: format!("a machine as {role}"),
-            token: token(role),
-            role,
-            stores: StoreScope::default(),
-        };
-        settings.machines = Role::ALL.into_iter().map(machine).collect();
-        let of_north = json!({"machine": "north", "token": NORTH_TOKEN, "role": "hq_admin", "stores": ["North"]});
-        settings.machines.push(serde_json::from_value(of_north).unwrap());
-        let node = HqNode::start(settings).await.unwrap();
-        let browser = harness::http_client_builder().redirect(redirect::Policy::none()).build().unwrap();
-        Office { node, browser, database_url, folder }
-    }
-
-    fn ask_as(&self, role: Role, method: Method, path: &str) -> RequestBuilder {
-        self.browser.request(method, format!("http://{}{path}", self.node.addr())).bearer_auth(token(role))
-    }
-
-    async fn get(&self, path: &str) -> (StatusCode, String) {
-        let answer = self.ask_as(Role::HqAdmin, Method::GET, path).send().await.unwrap();
-        (answer.status(), answer.text().await.unwrap())
-    }
-
-    async fn json(&self, method: Method, path: &str, body: Value) -> (StatusCode, Value) {
-        let answer = self.ask_as(Role::HqAdmin, method, path).json(&body).send().await.unwrap();
-        (answer.status(), answer.json().await.unwrap())
-    }
-
-    /// Send a form. Returns where it leads, or the page with the refusal.
-    async fn send(&self, path: &str, fields: &[(&str, &str)]) -> Result<String, (StatusCode, String)> {
-        let request = self.ask_as(Role::HqAdmin, Method::POST, path);
-        let request = request.header("content-type", "application/x-www-form-urlencoded").body(encoded(fields));
-        let answer = request.send().await.unwrap();
-        match answer.headers().get(LOCATION) {
-            Some(there) => Ok(there.to_str().unwrap().to_owned()),
-            None => Err((answer.status(), answer.text().await.unwrap())),
-        }
-    }
-}
+use web::rights::Role;
 
 #[actix_web::test]
 async fn settings_by_the_interface() {

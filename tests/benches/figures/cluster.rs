@@ -8,8 +8,8 @@ use db::scratch;
 use link::chain::ChainPosition;
 use link::document::BATCH_DOCUMENTS_MAX;
 use link::uplink::SetLine;
+use sandbox::cluster::HqCluster;
 use sandbox::linked_store::Store;
-use sandbox::office::Office;
 
 use crate::ledger;
 use crate::table::{Table, median, rate};
@@ -26,7 +26,7 @@ pub(crate) async fn measure(table: &mut Table) {
     if std::env::var_os(scratch::SERVER).is_none() {
         return table.note(format!("three processes are not measured: {} names no server", scratch::SERVER));
     }
-    let mut office = Office::open().await;
+    let mut office = HqCluster::open().await;
     for (name, roles) in [("gate", "gateway"), ("ingest", "ingest"), ("web", "ingest,root,web")] {
         office.start(name, roles).await;
     }

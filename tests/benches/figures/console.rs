@@ -12,9 +12,10 @@ use domain::vat::VatRate;
 use messages::codec::to_body;
 use messages::v1::business::StoreRecord;
 use messages::v1::catalogue::ITEMS;
+use sandbox::office::Office;
 
 use crate::table::{Table, memory_mb};
-use crate::visits::{Office, STORES, hear_nodes, measure, office, sell};
+use crate::visits::{STORES, hear_nodes, measure, sell};
 
 const ITEM_COUNT: usize = 1_000_000;
 /// The home page compares four whole weeks with the four before them.
@@ -44,7 +45,7 @@ async fn add_items(hq: &Office) {
 pub(crate) async fn pages(table: &mut Table) {
     let folder = tempfile::tempdir().expect("a folder");
     hear_nodes(folder.path()).await;
-    let hq = office(folder.path()).await;
+    let hq = Office::open_in(folder).await;
     for store in 0..STORES {
         let record = StoreRecord::new(format!("S{store}").parse().expect("a code"));
         hq.node.records().put_store("bench", &record).await.expect("a store");

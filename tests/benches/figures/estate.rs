@@ -5,6 +5,7 @@ use std::time::Instant;
 use business::registering::register_nodes;
 use domain::ids::StoreId;
 use messages::v1::business::StoreRecord;
+use sandbox::office::Office;
 
 use crate::table::{Table, Times, ms};
 use crate::turns::Turn;
@@ -17,8 +18,7 @@ const ALL_RECORDS: &str = "SELECT key, body FROM dataset_row WHERE dataset = 'bu
 
 pub(crate) async fn measure(table: &mut Table) {
     for stores in CHAINS {
-        let folder = tempfile::tempdir().expect("a folder");
-        let hq = visits::office(folder.path()).await;
+        let hq = Office::open().await;
         let reader = &hq.node.database().reader;
         let tills = (0..stores).flat_map(|store| (1..=TILLS).map(move |till| format!("S{store}/{till}")));
         register_nodes(hq.node.records(), &Vec::from_iter(tills)).await.expect("they are registered");

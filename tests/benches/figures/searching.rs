@@ -7,11 +7,13 @@ use chrono::{DateTime, FixedOffset, TimeDelta};
 use domain::ids::TillId;
 use messages::v1::receipt::Receipt;
 use sandbox::books::Books;
+use sandbox::office::{Office, token};
+use web::rights::Role;
 
 use crate::ledger;
 use crate::table::{Table, Times, ms, rate};
 use crate::turns::Turn;
-use crate::visits::{Office, STORES, TOKEN, VISITS};
+use crate::visits::{STORES, VISITS};
 
 const LIMIT: Duration = Duration::from_millis(200);
 const PAGE_RECEIPTS: usize = 50;
@@ -49,7 +51,8 @@ async fn measure(table: &mut Table, hq: &Office, what: &str, path: &str) -> Stri
     let mut page = String::new();
     for _ in 0..VISITS {
         let began = Instant::now();
-        let answer = client.get(format!("{}{path}", hq.node.pages_url())).bearer_auth(TOKEN).send().await;
+        let request = client.get(format!("{}{path}", hq.node.pages_url())).bearer_auth(token(Role::HqAdmin));
+        let answer = request.send().await;
         page = answer.expect("an answer").error_for_status().expect("a page").text().await.expect("its body");
         times.add(began.elapsed());
     }

@@ -17,6 +17,7 @@ use link::apply::{Apply, Peer, PeerRole};
 use link::chain::ChainPosition;
 use sandbox::books::{Books, Moment, assert_same, document, pieces, receipt};
 use sandbox::movements::{self, BookedMovement};
+use sandbox::office::Office;
 use sandbox::{model, retail};
 use sea_orm::Value;
 use stock::sales::follower::{ROUND_PAUSE, SalesFollower};
@@ -235,8 +236,7 @@ async fn real_sales(table: &mut Table, data: &Path) {
 }
 
 async fn pages(table: &mut Table) {
-    let folder = tempfile::tempdir().expect("a folder");
-    let hq = visits::office(folder.path()).await;
+    let hq = Office::open().await;
     let codes = |count: usize| (0..count).map(|item| format!("{item:06}"));
     let books = Books::on(hq.node.database().clone(), start(), codes(100_000)).await;
     let began = Instant::now();

@@ -12,12 +12,14 @@ use messages::v1::business::StoreRecord;
 use messages::v1::catalogue::ITEMS;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
+use reqwest::Method;
+use sandbox::office::Office;
 use serde_json::json;
 
 use crate::counter::{Counter, barcode, item, load, name};
 use crate::table::{Table, Times, ms, rate};
 use crate::turns::Turn;
-use crate::visits::{self, Office, TOKEN, office};
+use crate::visits;
 
 const PRODUCTS: u64 = 100_000;
 const SIZES: [&str; 5] = ["XS", "S", "M", "L", "XL"];
@@ -84,21 +86,19 @@ async fn scans(table: &mut Table) {
 }
 
 async fn place_orders(table: &mut Table, hq: &Office) {
-    let client = harness::http_client();
     let began = Instant::now();
     for number in 1..=ORDERS {
         let lines = [1, 2, 3].map(|line| json!({ "item": variant(number * line).code, "quantity": "1" }));
         let customer = json!({ "name": format!("Customer {number}"), "phone": format!("07700{number:06}") });
         let order = json!({ "customer": customer, "lines": lines, "allow_backorder": true });
-        let request = client.post(format!("{}/api/v1/customer-orders", hq.node.pages_url())).bearer_auth(TOKEN);
+        let request = hq.as_admin(Method::POST, "/api/v1/customer-orders");
         request.json(&order).send().await.expect("an answer").error_for_status().expect("it is placed");
     }
     table.note(format!("{ORDERS} orders are placed one by one, {:.0} a second", rate(ORDERS, began.elapsed())));
 }
 
 async fn pages(table: &mut Table) {
-    let folder = tempfile::tempdir().expect("a folder");
-    let hq = office(folder.path()).await;
+    let hq = Office::open().await;
     hq.node.records().put_store("bench", &StoreRecord::new("S1".parse().expect("a code"))).await.expect("a store");
     for first in (1..=VARIANTS).step_by(10_000) {
         let rows = (first..first + 10_000).map(variant).map(|item| (item.code.0.clone(), to_body(&item)));

@@ -11,13 +11,14 @@ use domain::ids::{OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use domain::receipt::ReceiptKind;
 use domain::vat::VatRate;
-use hq_node::node::HqNode;
 use messages::v1::document::{Document, VatTotal};
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use sandbox::books::Books;
+use sandbox::office::{Office, token};
 use sea_orm::{ConnectOptions, ConnectionTrait, DatabaseConnection};
 use serde_json::json;
 use uuid::Uuid;
+use web::rights::Role;
 
 use crate::table::{Table, Times, ms};
 use crate::turns::Turn;
@@ -26,7 +27,6 @@ use crate::{ledger, reporting, searching};
 pub(crate) const VISITS: usize = 15;
 /// Some bare queries take many seconds each.
 const BARE_FOR: Duration = Duration::from_secs(2);
-pub(crate) const TOKEN: &str = "the-token-of-the-benches";
 pub(crate) const STORES: u64 = 1_000;
 const STORES_BOOKED_AT_ONCE: u64 = 50;
 const TILLS: u32 = 5;
@@ -34,35 +34,26 @@ const TILLS: u32 = 5;
 const RECEIPTS: u64 = 100;
 const DAYS: u64 = 10;
 
-pub(crate) struct Office {
-    pub(crate) node: HqNode,
-    /// For bare queries. After a large sort a connection spends a second on its memory, which no page should be charged.
-    bare: DatabaseConnection,
-}
-
-pub(crate) async fn office(folder: &Path) -> Office {
-    let address = scratch::address(folder, "hq.sqlite").await;
-    let settings = serde_json::json!({ "data": folder, "listen": "127.0.0.1:0", "database": address,
-        "machines": [{ "machine": "bench", "token": TOKEN, "role": "hq_admin" }] });
-    let node = HqNode::start(serde_json::from_value(settings).expect("settings")).await.expect("it starts");
-    let mut options =
-        ConnectOptions::new(address.unwrap_or_else(|| format!("sqlite://{}/hq.sqlite", folder.display())));
+/// After a large sort a connection spends a second on its memory, so bare queries must not share one with the pages.
+async fn bare_connection(hq: &Office) -> DatabaseConnection {
+    let file = format!("sqlite://{}/hq.sqlite", hq.folder.path().display());
+    let mut options = ConnectOptions::new(hq.database_url.clone().unwrap_or(file));
     options
         .sqlx_logging(false)
         .map_sqlx_sqlite_opts(|it| it.pragma("cache_size", "-8192").pragma("temp_store", "MEMORY"));
-    Office { node, bare: sea_orm::Database::connect(options).await.expect("a connection") }
+    sea_orm::Database::connect(options).await.expect("a connection")
 }
 
 pub(crate) async fn measure(table: &mut Table, hq: &Office, what: &str, path: &str, bare: &str) {
     let client = harness::http_client();
-    let reader = &hq.bare;
+    let reader = bare_connection(hq).await;
     let mut page = Times::default();
     let mut query = Times::default();
     for _ in 0..VISITS {
         let _turn = Turn::take();
         let began = Instant::now();
-        let answer =
-            client.get(format!("{}{path}", hq.node.pages_url())).bearer_auth(TOKEN).send().await.expect("an answer");
+        let request = client.get(format!("{}{path}", hq.node.pages_url())).bearer_auth(token(Role::HqAdmin));
+        let answer = request.send().await.expect("an answer");
         assert!(answer.error_for_status().expect("a page").bytes().await.expect("its body").len() > 1_000);
         page.add(began.elapsed());
     }
@@ -79,6 +70,7 @@ pub(crate) async fn measure(table: &mut Table, hq: &Office, what: &str, path: &s
         );
         query.add(began.elapsed());
     }
+    reader.close().await.expect("it closes");
     let shown = format!("{:.2} ms, longest {:.1}", ms(page.median()), ms(page.per_mille(1_000)));
     table.row(
         what,
@@ -91,14 +83,14 @@ pub(crate) async fn measure(table: &mut Table, hq: &Office, what: &str, path: &s
 /// Follows the links to next pages, as a browser does while it finds nothing.
 async fn all_pages(table: &mut Table, hq: &Office, what: &str, path: String, bare: &str) {
     let client = harness::http_client();
-    let reader = &hq.bare;
+    let reader = bare_connection(hq).await;
     let mut next = Some(path);
     let mut pages = 0;
     let _turn = Turn::take();
     let began = Instant::now();
     while let Some(path) = next {
-        let answer =
-            client.get(format!("{}{path}", hq.node.pages_url())).bearer_auth(TOKEN).send().await.expect("an answer");
+        let request = client.get(format!("{}{path}", hq.node.pages_url())).bearer_auth(token(Role::HqAdmin));
+        let answer = request.send().await.expect("an answer");
         let page = answer.error_for_status().expect("a page").text().await.expect("its body");
         assert!(page.contains("class=\"empty\""), "{path} found something");
         let link = page.split_once("rel=\"next\" href=\"").and_then(|(_, rest)| rest.split_once('"'));
@@ -108,6 +100,7 @@ async fn all_pages(table: &mut Table, hq: &Office, what: &str, path: String, bar
     let began = Instant::now();
     reader.query_all_raw(db::sql(bare, []).into_statement(reader.get_database_backend())).await.expect(bare);
     let bare = ms(began.elapsed());
+    reader.close().await.expect("it closes");
     table.row(
         what,
         format!("{took:.0} ms in {pages} pages"),
@@ -219,7 +212,7 @@ pub(crate) async fn receipts(table: &mut Table) {
     let folder = tempfile::tempdir().expect("a folder");
     let start = DateTime::parse_from_rfc3339("2026-03-02T08:00:00Z").expect("a time");
     hear_nodes(folder.path()).await;
-    let hq = office(folder.path()).await;
+    let hq = Office::open_in(folder).await;
     let daily_receipts = harness::effort::setting("OPENSTORE_BENCH_DAILY_RECEIPTS").unwrap_or(RECEIPTS);
     let till_state = sell(&hq, start, DAYS, daily_receipts).await;
     let at = start + TimeDelta::days(7);
@@ -317,8 +310,7 @@ pub(crate) async fn receipts(table: &mut Table) {
     for path in ["/", "/stores", "/nodes", "/alarms", "/events", "/today?day=2026-03-11"] {
         measure(table, &hq, &format!("reporting: {path}"), path, &tills).await;
     }
-    let nodes = harness::http_client().get(format!("{}/api/v1/nodes", hq.node.pages_url())).bearer_auth(TOKEN);
-    let nodes = nodes.send().await.expect("an answer").text().await.expect("its body");
+    let nodes = hq.get("/api/v1/nodes").await.1;
     assert!(
         reporting.try_join_next().is_none() && nodes.matches("\"online\"").count() as u64 > STORES * u64::from(TILLS)
     );

@@ -6,6 +6,7 @@
 pub mod books;
 pub mod browser;
 pub mod cafe;
+pub mod cluster;
 pub mod emulator;
 pub mod house;
 pub mod label_scale;

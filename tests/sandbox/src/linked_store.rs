@@ -27,7 +27,8 @@ use runtime::node::{ChildRef, Node, Tree};
 use runtime::spec::{ChildSpec, Strategy};
 use sea_orm::ConnectionTrait;
 
-use crate::office::{Office, until_ok};
+use crate::cluster::HqCluster;
+use crate::office::until_ok;
 
 pub struct Store {
     pub name: String,
@@ -40,7 +41,7 @@ pub struct Store {
 
 impl Store {
     /// Start `count` stores and spread them over these gateways.
-    pub async fn several(office: &Office, gateways: &str, count: usize) -> Vec<Store> {
+    pub async fn several(office: &HqCluster, gateways: &str, count: usize) -> Vec<Store> {
         let gateways: Vec<&str> = gateways.split(' ').collect();
         let mut stores = Vec::new();
         for (n, name) in office.names(count).into_iter().enumerate() {
@@ -49,7 +50,7 @@ impl Store {
         stores
     }
 
-    async fn open(office: &Office, gateway: &str, name: String) -> Store {
+    async fn open(office: &HqCluster, gateway: &str, name: String) -> Store {
         let peer = Peer { name: name.clone(), role: PeerRole::Store };
         TokenTable::new(office.database.clone()).add(&peer, "a token").await.unwrap();
         let file = office.path(&format!("{name}.sqlite"));
@@ -57,7 +58,7 @@ impl Store {
     }
 
     /// The same store again on a copy of its database, like a virtual machine that was cloned while running.
-    pub async fn copy(&self, office: &Office, gateway: &str) -> Store {
+    pub async fn copy(&self, office: &HqCluster, gateway: &str) -> Store {
         let file = office.path(&format!("{} after {}.sqlite", self.name, self.sold()));
         let copy = format!("VACUUM INTO '{}'", file.display());
         self.database.writer.execute_unprepared(&copy).await.unwrap();
@@ -66,7 +67,7 @@ impl Store {
         copy
     }
 
-    async fn on(office: &Office, gateway: &str, name: String, file: &Path) -> Store {
+    async fn on(office: &HqCluster, gateway: &str, name: String, file: &Path) -> Store {
         let peer = Peer { name: name.clone(), role: PeerRole::Store };
         let database = Database::open_sqlite::<ServerMigrator>(file).await.unwrap();
         let notifier = Notifier::new();

@@ -15,8 +15,8 @@ use sea_orm::EntityTrait;
 use serde_json::{Value, json};
 use till::SagaStep;
 
+use crate::cluster::nats_server;
 use crate::emulator::Emulator;
-use crate::office::nats_server;
 use crate::program::{CommandFailure, Program, binary, free_port, output_of};
 use crate::terminal::Terminal;
 use crate::{PATIENCE, eventually};

@@ -21,6 +21,22 @@ pub fn shown_password(page: &str) -> &str {
     done.split("</p>").next().and_then(|sentence| sentence.split(' ').next_back()).expect("a password")
 }
 
+/// It follows no redirect, so that a test sees where one leads.
+pub(crate) fn browser_client() -> Client {
+    // A server closes a connection that has been idle for five seconds, maybe just when it is used again.
+    harness::http_client_builder()
+        .redirect(redirect::Policy::none())
+        .pool_idle_timeout(std::time::Duration::from_secs(2))
+        .build()
+        .expect("a client")
+}
+
+/// Adds a form as a browser sends it.
+pub fn with_form(request: RequestBuilder, form: &[(&str, &str)]) -> RequestBuilder {
+    let pairs: Vec<_> = form.iter().map(|(name, value)| format!("{}={}", escaped(name), escaped(value))).collect();
+    request.header("content-type", "application/x-www-form-urlencoded").body(pairs.join("&"))
+}
+
 pub struct Visitor {
     /// "http://host:port".
     pub at: String,
@@ -46,13 +62,7 @@ impl Visitor {
     }
 
     pub async fn sign_in(at: &str, name: &str, password: &str) -> Option<Visitor> {
-        // A server closes a connection that has been idle for five seconds, maybe just when it is used again.
-        let client = harness::http_client_builder()
-            .redirect(redirect::Policy::none())
-            .pool_idle_timeout(std::time::Duration::from_secs(2))
-            .build()
-            .expect("a client");
-        let nobody = Visitor { at: at.to_owned(), language: "en", session: String::new(), client };
+        let nobody = Visitor { at: at.to_owned(), language: "en", session: String::new(), client: browser_client() };
         let form = [("name", name), ("password", password), ("next", "/")];
         let answer = nobody.form("/sign-in", &form).send().await.expect("an answer");
         let set = answer.headers().get(SET_COOKIE)?.to_str().expect("text");
@@ -64,9 +74,8 @@ impl Visitor {
         request.header(COOKIE, &self.session).header(ORIGIN, &self.at).header(ACCEPT_LANGUAGE, self.language)
     }
 
-    fn form(&self, path: &str, form: &[(&str, &str)]) -> RequestBuilder {
-        let pairs: Vec<_> = form.iter().map(|(name, value)| format!("{}={}", escaped(name), escaped(value))).collect();
-        self.ask(Method::POST, path).header("content-type", "application/x-www-form-urlencoded").body(pairs.join("&"))
+    pub fn form(&self, path: &str, form: &[(&str, &str)]) -> RequestBuilder {
+        with_form(self.ask(Method::POST, path), form)
     }
 
     pub async fn page(&self, path: &str) -> String {

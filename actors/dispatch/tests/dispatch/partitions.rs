@@ -10,9 +10,10 @@ use domain::receipt::off::{Deduction, OffBy};
 use harness::receipt::bread_sale;
 use messages::v1::receipt::Receipt;
 use nix::sys::signal::Signal;
+use sandbox::cluster::HqCluster;
 use sandbox::in_system;
 use sandbox::linked_store::Store;
-use sandbox::office::{Office, until_ok};
+use sandbox::office::until_ok;
 use sandbox::webhooks::SECRET;
 use serde_json::{Value, json};
 use tokio::sync::watch;
@@ -54,7 +55,7 @@ async fn answer(receiver: Data<GatedReceiver>, request: HttpRequest, body: Strin
 }
 
 /// The first webhook is stored as releases without batches stored it.
-async fn add_webhooks(office: &Office) -> Data<GatedReceiver> {
+async fn add_webhooks(office: &HqCluster) -> Data<GatedReceiver> {
     let receiver = Data::new(GatedReceiver::default());
     let shared = receiver.clone();
     let app = move || App::new().app_data(shared.clone()).default_service(to(answer));
@@ -74,7 +75,7 @@ async fn add_webhooks(office: &Office) -> Data<GatedReceiver> {
     receiver
 }
 
-async fn set_partners(office: &Office, names: &[&str]) {
+async fn set_partners(office: &HqCluster, names: &[&str]) {
     let partner = |name| json!({ "format": "poslog", "to": office.path(name), "every_s": 1 });
     let partners = Value::from_iter(names.iter().map(|name| (*name, partner(name))));
     node_settings::write(&office.database.writer, "exchange_partners", &partners).await.unwrap();
@@ -99,12 +100,12 @@ async fn sell(stores: &[Store], count: u64, sold: &mut Vec<Receipt>) {
     }
 }
 
-async fn number(office: &Office, select: &str) -> usize {
+async fn number(office: &HqCluster, select: &str) -> usize {
     let select = db::sql(format!("SELECT CAST(({select}) AS BIGINT)"), []);
     select.fetch_value::<i64>(&office.database.reader).await.unwrap().unwrap_or(0) as usize
 }
 
-async fn number_becomes(office: &Office, select: &str, wanted: impl Fn() -> usize) {
+async fn number_becomes(office: &HqCluster, select: &str, wanted: impl Fn() -> usize) {
     until_ok(select, async || {
         let found = number(office, select).await;
         if found == wanted() { Ok(()) } else { Err(format!("it is {found} and not {}", wanted())) }
@@ -112,7 +113,7 @@ async fn number_becomes(office: &Office, select: &str, wanted: impl Fn() -> usiz
     .await;
 }
 
-async fn all_is_sent(office: &Office, what: &str) {
+async fn all_is_sent(office: &HqCluster, what: &str) {
     let select = "SELECT concat_ws(' ', 'pack', channel, partition_number, at_ms, claimed_ms) FROM webhook_pack UNION ALL \
                   SELECT concat_ws(' ', channel, tries, due_ms - at_ms, error) FROM delivery WHERE due_ms IS NOT NULL";
     until_ok(what, async || {
@@ -122,7 +123,7 @@ async fn all_is_sent(office: &Office, what: &str) {
     .await;
 }
 
-async fn exported_once_in_order(office: &Office, partner: &str, sold: &[Receipt]) {
+async fn exported_once_in_order(office: &HqCluster, partner: &str, sold: &[Receipt]) {
     let delivered = format!("SELECT SUM(count) FROM exchange_entry WHERE partner = '{partner}' AND state = 'done'");
     number_becomes(office, &delivered, || sold.len()).await;
     let names = db::sql("SELECT name FROM exchange_entry WHERE partner = $1 ORDER BY number", [partner.into()]);
@@ -144,7 +145,7 @@ async fn exported_once_in_order(office: &Office, partner: &str, sold: &[Receipt]
 #[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
 fn webhooks_exports_and_promotions_count_each_receipt_once_across_a_takeover() {
     in_system(async {
-        let mut office = Office::open().await;
+        let mut office = HqCluster::open().await;
         let receiver = add_webhooks(&office).await;
         set_partners(&office, &["early"]).await;
         for (name, roles) in [("one", "ingest"), ("two", "ingest"), ("gate", "gateway,root,web")] {

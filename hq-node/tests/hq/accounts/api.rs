@@ -5,26 +5,27 @@ use std::collections::BTreeSet;
 use expect_test::{Expect, expect};
 use futures_util::future::join_all;
 use processing::pages::api::error::ApiErrorKind;
+use sandbox::office::Office;
 
-use super::office::{Office, StoreBook};
+use super::office::{StoreBook, add_customer, call_api, office_at_noon, statement_of, submit};
 
 async fn check(office: &Office, script: &str, expected: Expect) {
     let mut answers = String::new();
     for line in script.lines().map(str::trim).filter(|line| !line.is_empty()) {
         let shown: String = line.chars().take(100).collect();
-        answers += &format!("> {shown}\n{}\n", office.api(line).await);
+        answers += &format!("> {shown}\n{}\n", call_api(office, line).await);
     }
     expected.assert_eq(&answers);
 }
 
 #[actix_web::test]
 async fn money_is_topped_up_held_captured_and_spent() {
-    let office = Office::open().await;
-    office.customer("Anna", "100").await;
-    office.customer("Boris", "200").await;
+    let office = office_at_noon().await;
+    add_customer(&office, "Anna", "100").await;
+    add_customer(&office, "Boris", "200").await;
     let hold = r#"hold a3 {"number":"100","wallet":"prepaid","amount":"20.00","timeout_s":600}"#;
     // A refusal of the book uses the key up.
-    expect!["422 not_enough: The wallet has not so much."].assert_eq(&office.api(hold).await);
+    expect!["422 not_enough: The wallet has not so much."].assert_eq(&call_api(&office, hold).await);
     let hold = hold.replace("a3", "a4");
     let script = format!(
         r#"
@@ -46,8 +47,8 @@ async fn money_is_topped_up_held_captured_and_spent() {
     "#]]).await;
     let other = r#"hold b1 {"number":"100","wallet":"prepaid","amount":"5"}"#;
     let id = |answer: &str| super::office::between(answer, "\"operation\":\"", "\"").unwrap().to_owned();
-    let hold = id(&office.api(&hold).await);
-    let other = id(&office.api(other).await);
+    let hold = id(&call_api(&office, &hold).await);
+    let other = id(&call_api(&office, other).await);
     let rest = format!(
         r#"
         capture a5 {{"hold":"{hold}","amount":"20.01"}}
@@ -97,14 +98,14 @@ async fn money_is_topped_up_held_captured_and_spent() {
         purchase -30.50 held 0.00 -> 69.50
         top_up 100.00 held 0.00 -> 100.00
     "#]]
-    .assert_eq(&office.statement("100", "wallet=prepaid").await);
+    .assert_eq(&statement_of(&office, "100", "wallet=prepaid").await);
     office.node.shutdown().await;
 }
 
 #[actix_web::test]
 async fn the_same_key_is_the_same_operation() {
-    let office = Office::open().await;
-    let owner = office.customer("Anna", "100").await;
+    let office = office_at_noon().await;
+    let owner = add_customer(&office, "Anna", "100").await;
     check(
         &office,
         r#"
@@ -145,17 +146,17 @@ async fn the_same_key_is_the_same_operation() {
     .await;
     // Many at once, as from an impatient shop: one is posted, and all get the same answer.
     let line = r#"spend many {"number":"100","wallet":"prepaid","amount":"10.00"}"#;
-    let answers = join_all((0..40).map(|_| office.api(line))).await;
+    let answers = join_all((0..40).map(|_| call_api(&office, line))).await;
     assert!(answers.iter().all(|answer| *answer == answers[0] && answer.starts_with("200 ")), "{answers:?}");
     // Concurrent requests with different keys take what is there and no more.
     let lines: Vec<String> =
         (0..40).map(|n| format!(r#"spend race-{n} {{"number":"100","wallet":"prepaid","amount":"7.00"}}"#)).collect();
-    let answers = join_all(lines.iter().map(|line| office.api(line))).await;
+    let answers = join_all(lines.iter().map(|line| call_api(&office, line))).await;
     assert_eq!(answers.iter().filter(|answer| answer.starts_with("200 ")).count(), 12, "{answers:?}");
     assert_eq!(answers.iter().filter(|answer| answer.starts_with("422 not_enough")).count(), 28);
 
     // An earlier operation gets the same answer as before, although the customer has been blocked since.
-    office.send("anna", &format!("/accounts/{owner}"), &[("do", "block")]).await;
+    submit(&office, "anna", &format!("/accounts/{owner}"), &[("do", "block")]).await;
     check(
         &office,
         r#"
@@ -175,8 +176,8 @@ async fn the_same_key_is_the_same_operation() {
 
 #[actix_web::test]
 async fn what_cannot_be_used_is_refused_and_posts_nothing() {
-    let office = Office::open().await;
-    office.customer("Anna", "100").await;
+    let office = office_at_noon().await;
+    add_customer(&office, "Anna", "100").await;
     let deep = format!("{}1{}", "[".repeat(10_000), "]".repeat(10_000));
     let deep = &deep[..3_000];
     let long = "9".repeat(1024 * 1024);
@@ -304,20 +305,20 @@ async fn what_cannot_be_used_is_refused_and_posts_nothing() {
         > get customers/100/statement?wallet=prepaid&before=999999.1.1
         400 body_bad: The place in the statement cannot be used: begin anew.
     "#]]).await;
-    expect![["balance 0.00\n"]].assert_eq(&office.statement("100", "wallet=prepaid").await);
+    expect![["balance 0.00\n"]].assert_eq(&statement_of(&office, "100", "wallet=prepaid").await);
     // Read-only users may not post.
-    let looks = office.ask("eve", reqwest::Method::POST, "/api/accounts/topup").send().await.unwrap();
+    let looks = office.ask_as("eve", reqwest::Method::POST, "/api/accounts/topup").send().await.unwrap();
     assert_eq!(looks.status().as_u16(), 403);
-    let looks = office.ask("eve", reqwest::Method::GET, "/api/accounts/customers/100").send().await.unwrap();
+    let looks = office.ask_as("eve", reqwest::Method::GET, "/api/accounts/customers/100").send().await.unwrap();
     assert_eq!(looks.status().as_u16(), 200);
     office.node.shutdown().await;
 }
 
 #[actix_web::test]
 async fn cards_that_are_blocked_replaced_or_merged() {
-    let office = Office::open().await;
-    let owner = office.customer("Anna", "100").await;
-    office.customer("Anna again", "200").await;
+    let office = office_at_noon().await;
+    let owner = add_customer(&office, "Anna", "100").await;
+    add_customer(&office, "Anna again", "200").await;
     let path = format!("/accounts/{owner}");
     let spend =
         |key: &str, number: &str| format!(r#"spend {key} {{"number":"{number}","wallet":"prepaid","amount":"1.00"}}"#);
@@ -334,7 +335,7 @@ async fn cards_that_are_blocked_replaced_or_merged() {
     )
     .await;
     assert_eq!(
-        office.send("anna", &path, &[("do", "block_card"), ("card", "100")]).await,
+        submit(&office, "anna", &path, &[("do", "block_card"), ("card", "100")]).await,
         format!("{path}?done=saved")
     );
     check(
@@ -346,8 +347,8 @@ async fn cards_that_are_blocked_replaced_or_merged() {
     "#]],
     )
     .await;
-    office.send("anna", &path, &[("do", "unblock_card"), ("card", "100")]).await;
-    office.send("anna", &path, &[("do", "replace_card"), ("card", "100"), ("number", "101")]).await;
+    submit(&office, "anna", &path, &[("do", "unblock_card"), ("card", "100")]).await;
+    submit(&office, "anna", &path, &[("do", "replace_card"), ("card", "100"), ("number", "101")]).await;
     check(
         &office,
         &[spend("s1", "100"), spend("s1", "101")].join("\n"),
@@ -359,7 +360,7 @@ async fn cards_that_are_blocked_replaced_or_merged() {
     "#]],
     )
     .await;
-    office.send("anna", &path, &[("do", "merge"), ("number", "200")]).await;
+    submit(&office, "anna", &path, &[("do", "merge"), ("number", "200")]).await;
     check(
         &office,
         &[spend("s2", "200"), "get customers/200/balance?wallet=prepaid".to_owned()].join("\n"),
@@ -371,7 +372,7 @@ async fn cards_that_are_blocked_replaced_or_merged() {
         "#]],
     )
     .await;
-    office.send("anna", &path, &[("do", "unmerge"), ("merge", "1")]).await;
+    submit(&office, "anna", &path, &[("do", "unmerge"), ("merge", "1")]).await;
     check(&office, "get customers/200/balance?wallet=prepaid", expect![[r#"
         > get customers/200/balance?wallet=prepaid
         200 {"asset":643,"at_stores":"0.00","balance":"7.00","credit_limit":"0.00","expiring":null,"free":"7.00","held":"0.00","owed":"0.00","pending":"0.00","set_aside":"0.00","wallet":"prepaid"}
@@ -381,10 +382,10 @@ async fn cards_that_are_blocked_replaced_or_merged() {
 
 #[actix_web::test]
 async fn what_stores_hold_is_asked_back() {
-    let office = Office::open().await;
-    office.customer("Anna", "100").await;
+    let office = office_at_noon().await;
+    add_customer(&office, "Anna", "100").await;
     let shop = StoreBook::open(&office, "S1").await;
-    office.api(r#"topup t1 {"number":"100","wallet":"prepaid","amount":"100"}"#).await;
+    call_api(&office, r#"topup t1 {"number":"100","wallet":"prepaid","amount":"100"}"#).await;
     shop.meets("100", &office).await;
     check(
         &office,
@@ -421,14 +422,14 @@ async fn what_stores_hold_is_asked_back() {
         purchase -60.00 held 0.00 -> 40.00
         top_up 100.00 held 0.00 -> 100.00
     "#]]
-    .assert_eq(&office.statement("100", "wallet=prepaid").await);
+    .assert_eq(&statement_of(&office, "100", "wallet=prepaid").await);
     office.node.shutdown().await;
 }
 
 #[actix_web::test]
 async fn the_description_has_every_path_and_every_code() {
-    let office = Office::open().await;
-    let request = office.ask("shop", reqwest::Method::GET, "/api/accounts/openapi.json");
+    let office = office_at_noon().await;
+    let request = office.ask_as("shop", reqwest::Method::GET, "/api/accounts/openapi.json");
     let described = request.send().await.unwrap().json::<serde_json::Value>().await.unwrap();
     let paths: BTreeSet<String> = described["paths"].as_object().unwrap().keys().cloned().collect();
     let served = office.node.site().routes().into_iter().filter(|route| route.path.starts_with("/api/accounts/"));
@@ -450,15 +451,15 @@ async fn the_description_has_every_path_and_every_code() {
 
 #[actix_web::test]
 async fn no_request_takes_more_than_the_daily_limit_of_its_card() {
-    let office = Office::open().await;
-    let anna = office.customer("Anna", "+7 916 123-45-67").await;
-    office.customer("Boris", "200").await;
+    let office = office_at_noon().await;
+    let anna = add_customer(&office, "Anna", "+7 916 123-45-67").await;
+    add_customer(&office, "Boris", "200").await;
     let limited = office
         .node
         .accounts()
         .ask(Vec::new(), move |root, _| root.update_customer(anna, |anna| anna.cards[0].day_max = Some(5_000)));
     limited.await.unwrap().unwrap();
-    let topped_up = office.api(r#"topup t {"number":"9161234567","wallet":"prepaid","amount":"150.00"}"#).await;
+    let topped_up = call_api(&office, r#"topup t {"number":"9161234567","wallet":"prepaid","amount":"150.00"}"#).await;
     assert!(topped_up.starts_with("200 "), "{topped_up}");
     for (verb, who) in [
         ("spend", r#""number":"89161234567""#),
@@ -466,9 +467,9 @@ async fn no_request_takes_more_than_the_daily_limit_of_its_card() {
         ("transfer", r#""from":"9161234567","to":"200""#),
     ] {
         let line = |amount| format!(r#"{verb} {verb} {{{who},"wallet":"prepaid","amount":"{amount}"}}"#);
-        let over = office.api(&line("50.01")).await;
+        let over = call_api(&office, &line("50.01")).await;
         assert!(over.ends_with("operation_refused: The card may spend at most 50.00 a day."), "{verb}: {over}");
-        let within = office.api(&line("50.00")).await;
+        let within = call_api(&office, &line("50.00")).await;
         assert!(within.starts_with("200 "), "{verb}: {within}");
     }
     office.node.shutdown().await;

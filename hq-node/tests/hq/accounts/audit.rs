@@ -3,7 +3,9 @@
 use std::path::PathBuf;
 use std::process::{Command, Output};
 
-use super::office::{Office, StoreBook};
+use sandbox::office::Office;
+
+use super::office::{StoreBook, add_customer, call_api, office_at_noon};
 
 /// Where a command finds a head office.
 #[derive(Clone)]
@@ -14,7 +16,7 @@ pub(super) struct At {
 
 impl At {
     pub(super) fn of(office: &Office) -> At {
-        At { data: office.folder.path().to_owned(), database: office.database.clone() }
+        At { data: office.folder.path().to_owned(), database: office.database_url.clone() }
     }
 }
 
@@ -41,16 +43,17 @@ fn line<'t>(text: &'t str, start: &str) -> &'t str {
 
 #[actix_web::test]
 async fn an_export_of_the_book_is_verified_without_the_head_office() {
-    let office = Office::open().await;
-    office.customer("Anna", "100").await;
+    let office = office_at_noon().await;
+    add_customer(&office, "Anna", "100").await;
     let shop = StoreBook::open(&office, "S1").await;
     for n in 0..30 {
         let done =
-            office.api(&format!(r#"topup t{n} {{"number":"100","wallet":"prepaid","amount":"10.{n:02}"}}"#)).await;
+            call_api(&office, &format!(r#"topup t{n} {{"number":"100","wallet":"prepaid","amount":"10.{n:02}"}}"#))
+                .await;
         assert!(done.starts_with("200"), "{done}");
     }
     shop.meets("100", &office).await;
-    office.api(r#"spend s1 {"number":"100","wallet":"prepaid","amount":"150"}"#).await;
+    call_api(&office, r#"spend s1 {"number":"100","wallet":"prepaid","amount":"150"}"#).await;
 
     // While the head office is running.
     let at = At::of(&office);
@@ -117,7 +120,7 @@ async fn count(database: &sea_orm::DatabaseConnection, filter: &str) -> i64 {
 
 #[actix_web::test]
 async fn commands_change_a_head_office_that_is_stopped() {
-    let office = Office::open().await;
+    let office = office_at_noon().await;
     let at = At::of(&office);
     office.node.shutdown().await;
     let done = |arguments: &[&str]| {

@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use processing::machine::root::Root;
+use sandbox::office::Office;
 
-use super::office::Office;
+use super::office::{office_at_noon, publish, submit};
 
 const TIMEOUT: Duration = Duration::from_secs(60);
 
@@ -34,18 +35,18 @@ fn programme(budget: &str, rest: &str) -> String {
 
 #[actix_web::test]
 async fn what_is_published_of_campaigns_is_what_the_root_goes_by() {
-    let office = Office::open().await;
+    let office = office_at_noon().await;
     let budget = |root: &Root| root.budget_of(1, 2);
     let limits = |root: &Root| root.limited_by(1).map(|limited| (limited.day, limited.campaigns.clone()));
-    office.publish("loyalty", &programme(r#", "budget": "1000""#, "")).await;
+    publish(&office, "loyalty", &programme(r#", "budget": "1000""#, "")).await;
     until(&office, budget, Some(100_000)).await;
     until(&office, limits, Some((false, BTreeSet::from([2])))).await;
     let set = [("campaign", "2"), ("asset", "1"), ("budget", "7.00")];
-    assert_eq!(office.send("anna", "/accounts/budgets", &set).await, "/accounts/budgets?done=saved");
+    assert_eq!(submit(&office, "anna", "/accounts/budgets", &set).await, "/accounts/budgets?done=saved");
     until(&office, budget, Some(100_000)).await;
-    office.publish("loyalty", &programme("", r#", "day_max": "500""#)).await;
+    publish(&office, "loyalty", &programme("", r#", "day_max": "500""#)).await;
     until(&office, limits, Some((true, BTreeSet::from([2])))).await;
-    assert_eq!(office.send("anna", "/accounts/budgets", &set).await, "/accounts/budgets?done=saved");
+    assert_eq!(submit(&office, "anna", "/accounts/budgets", &set).await, "/accounts/budgets?done=saved");
     until(&office, budget, Some(700)).await;
     office.node.shutdown().await;
 }

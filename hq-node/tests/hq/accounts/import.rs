@@ -1,17 +1,18 @@
 //! Customers, cards and gift cards from a file: by REST, on the page and by command.
 
 use reqwest::Method;
+use sandbox::office::Office;
 use serde_json::{Value, json};
 
 use super::audit::{At, hq};
-use super::office::{Office, between};
+use super::office::{add_customer, between, call_api, office_at_noon, statement_of, submit};
 
 pub(super) const FILE: &str = "Покупатели на 1 мая;;;;;;\r\nФИО;Номер карты;Телефон;Дата рождения;Баллы;Аванс;Email\r\n\
     Анна  Орлова;=\"00100\";+7 (916) 123-45-67;29.02.1988;1 200;50,50 руб.;a\r\n\
     =Борис;200;;;5;;b\r\n";
 
 pub(super) async fn import(office: &Office, query: &str, file: &str) -> (u16, Value) {
-    let request = office.ask("anna", Method::POST, &format!("/api/accounts/import?{query}"));
+    let request = office.ask_as("anna", Method::POST, &format!("/api/accounts/import?{query}"));
     let answer = request.body(file.to_owned()).send().await.unwrap();
     (answer.status().as_u16(), answer.json().await.unwrap())
 }
@@ -22,8 +23,8 @@ pub(super) fn counts((status, report): &(u16, Value)) -> String {
 
 #[actix_web::test]
 async fn customers_are_previewed_and_get_their_balances_once() {
-    let office = Office::open().await;
-    office.customer("Boris", "200").await;
+    let office = office_at_noon().await;
+    add_customer(&office, "Boris", "200").await;
     let preview = import(&office, "programme=1&preview=true", FILE).await;
     assert_eq!(counts(&preview), "200: 1 new, 1 changed, 0 same");
     assert_eq!(
@@ -40,8 +41,8 @@ async fn customers_are_previewed_and_get_their_balances_once() {
         let (status, refusal) = import(&office, query, FILE).await;
         assert!(status == 400 && refusal["text"].as_str().unwrap().contains(named), "{refusal}");
     }
-    assert!(office.api(&format!("import - {FILE}")).await.starts_with("403"), "a web shop may not import");
-    assert!(office.api("get customers/00100").await.starts_with("404"));
+    assert!(call_api(&office, &format!("import - {FILE}")).await.starts_with("403"), "a web shop may not import");
+    assert!(call_api(&office, "get customers/00100").await.starts_with("404"));
 
     assert_eq!(counts(&import(&office, "programme=1", FILE).await), "200: 1 new, 1 changed, 0 same");
     assert_eq!(counts(&import(&office, "programme=1", FILE).await), "200: 0 new, 0 changed, 2 same");
@@ -51,7 +52,7 @@ async fn customers_are_previewed_and_get_their_balances_once() {
     for (number, wallet, balance) in
         [("101", "points", "1200.00"), ("00100", "prepaid", "50.50"), ("200", "points", "0.00")]
     {
-        let statement = office.statement(number, &format!("wallet={wallet}")).await;
+        let statement = statement_of(&office, number, &format!("wallet={wallet}")).await;
         assert!(statement.starts_with(&format!("balance {balance}\n")), "{statement}");
     }
     let page = office.page("eve", "/accounts/2").await.1;
@@ -65,9 +66,9 @@ async fn customers_are_previewed_and_get_their_balances_once() {
 
 #[actix_web::test]
 async fn bad_rows_stop_a_file_of_cards_unless_they_are_skipped() {
-    let office = Office::open().await;
-    office.customer("Anna", "100").await;
-    office.customer("Boris", "200").await;
+    let office = office_at_noon().await;
+    add_customer(&office, "Anna", "100").await;
+    add_customer(&office, "Boris", "200").await;
     let file = "card;phone;gift card;balance;expires;blocked\n;;990001;25,00;31.12.2027;yes\n4,6E+12;;;;;\n100|200;;;;;\n\
         ;+79161234567;;;;\n;8 916 123 45 67;;;;\n;;990002;-1;;\n300;;;5;;\n;;;;;no\n";
     let (status, report) = import(&office, "", file).await;
@@ -82,20 +83,20 @@ async fn bad_rows_stop_a_file_of_cards_unless_they_are_skipped() {
 
 #[actix_web::test]
 async fn phones_are_found_under_their_usual_headings() {
-    let office = Office::open().await;
+    let office = office_at_noon().await;
     for (number, heading) in (2_025_550_101_u64..).zip(["Mobile Number", "Cell #", "Contact No.", "Тел. моб."]) {
         let file = format!("Name,{heading},Home Number,Mobile Opt In\nAnn,{number},2025550199,yes\n");
         let imported = import(&office, "", &file).await;
         assert_eq!(counts(&imported), "200: 1 new, 0 changed, 0 same", "{heading}");
         assert_eq!(imported.1["ignored_columns"], json!(["Home Number", "Mobile Opt In"]));
-        assert!(office.api(&format!("get customers/{number}")).await.contains("Ann"));
+        assert!(call_api(&office, &format!("get customers/{number}")).await.contains("Ann"));
     }
     office.node.shutdown().await;
 }
 
 #[actix_web::test]
 async fn gift_cards_that_were_out_of_use_come_in_blocked() {
-    let office = Office::open().await;
+    let office = office_at_noon().await;
     let file = "Gift Card Number,Balance,Status,Enabled?,Disabled At,Expired?\n990001,25.00,Active,true,,false\n\
         990002,40.00,Deactivated,,,\n990003,5.00,EXPIRED,,,\n990004,5.00,,false,,\n\
         990005,5.00,,,2026-01-31 10:00:00 -0500,\n990006,5.00,Active,,,true\n990007,5.00,Under review,,,\n";
@@ -126,7 +127,7 @@ async fn fields_of(office: &Office, query: &str, file: &str) -> String {
 
 #[actix_web::test]
 async fn the_likelier_of_two_headings_is_read_without_a_question() {
-    let office = Office::open().await;
+    let office = office_at_noon().await;
     for (file, fields) in [
         ("Customer,Display name,Full name,Barcode,Card number\nA,B,C,1,2\n", "- - name - card"),
         ("Card (type),Card number,Points (lifetime),Loyalty points\nGold 1,100,900,5\n", "- card - points"),
@@ -145,7 +146,7 @@ async fn the_likelier_of_two_headings_is_read_without_a_question() {
 
 #[actix_web::test]
 async fn a_choice_of_columns_is_remembered() {
-    let office = Office::open().await;
+    let office = office_at_noon().await;
     let first = import(&office, "map=Member=card&map=Who=name", "Member,Who\n100,Anna\n").await;
     assert_eq!(counts(&first), "200: 1 new, 0 changed, 0 same");
     assert_eq!(fields_of(&office, "", "Member,Who\n200,Boris\n").await, "card name");
@@ -154,7 +155,7 @@ async fn a_choice_of_columns_is_remembered() {
 
 #[actix_web::test]
 async fn a_balance_without_gift_cards_is_a_question_for_people_and_a_warning_for_programs() {
-    let office = Office::open().await;
+    let office = office_at_noon().await;
     let file = "Card Number,Balance,Status\n990001,25.00,Active\n990002,40.00,Void\n";
     let (status, preview) = import(&office, "preview=true", file).await;
     assert_eq!(
@@ -164,27 +165,27 @@ async fn a_balance_without_gift_cards_is_a_question_for_people_and_a_warning_for
     assert_eq!(fields_of(&office, "answer=balance=points", file).await, "card points -");
 
     let path = "/accounts/import";
-    office.ask("anna", Method::POST, "/accounts/import/file?name=cards.csv").body(file).send().await.unwrap();
+    office.ask_as("anna", Method::POST, "/accounts/import/file?name=cards.csv").body(file).send().await.unwrap();
     let page = office.page("anna", path).await.1;
     assert!(page.contains("cards.csv needs an answer") && page.contains("What is in the column “Balance”?"), "{page}");
     let id = between(&page, "name=\"import\" value=\"", "\"").unwrap();
-    assert_eq!(office.send("anna", path, &[("import", id), ("do", "apply")]).await, path);
-    assert!(office.api("get customers/990001").await.starts_with("404"));
+    assert_eq!(submit(&office, "anna", path, &[("import", id), ("do", "apply")]).await, path);
+    assert!(call_api(&office, "get customers/990001").await.starts_with("404"));
 
-    assert_eq!(office.send("anna", path, &[("import", id), ("answer", "balance=gift_balance")]).await, path);
+    assert_eq!(submit(&office, "anna", path, &[("import", id), ("answer", "balance=gift_balance")]).await, path);
     assert!(office.page("anna", path).await.1.contains("can be spent: 25.00. Blocked: 40.00."));
-    assert_eq!(office.send("anna", path, &[("import", id), ("do", "apply")]).await, path);
-    assert!(office.statement("990001", "").await.starts_with("balance 25.00\n"));
+    assert_eq!(submit(&office, "anna", path, &[("import", id), ("do", "apply")]).await, path);
+    assert!(statement_of(&office, "990001", "").await.starts_with("balance 25.00\n"));
 
-    office.api(r#"spend one {"number":"990001","wallet":"gift","amount":"1.00"}"#).await;
-    let undone = office.send("anna", path, &[("import", id), ("do", "undo")]).await;
+    call_api(&office, r#"spend one {"number":"990001","wallet":"gift","amount":"1.00"}"#).await;
+    let undone = submit(&office, "anna", path, &[("import", id), ("do", "undo")]).await;
     assert!(undone.contains("1 restored or removed") && undone.contains("<li>…0001 Gift card import</li>"), "{undone}");
     office.node.shutdown().await;
 }
 
 #[actix_web::test]
 async fn a_row_of_totals_is_compared_with_the_money_of_the_rows() {
-    let office = Office::open().await;
+    let office = office_at_noon().await;
     let rows =
         "Gift card,Balance,Status,Expires\n990001,25.00,Active,\n990002,40.00,Blocked,\n990003,7.00,,2020-01-31\n";
     for foot in ["Total,72.00,,", "Total: 3 cards,72.00,,", "Subtotal,65.00,,\nSubtotal,7.00,,"] {
@@ -201,7 +202,7 @@ async fn a_row_of_totals_is_compared_with_the_money_of_the_rows() {
     let short = format!("{rows}Total,80.00,,\n");
     let (status, asked) = import(&office, "", &short).await;
     assert!(status == 400 && asked["text"].as_str().unwrap().contains("the file says 80.00"), "{asked}");
-    assert!(office.api("get customers/990001").await.starts_with("404"));
+    assert!(call_api(&office, "get customers/990001").await.starts_with("404"));
     assert_eq!(counts(&import(&office, "answer=total=ours", &short).await), "200: 3 new, 0 changed, 0 same");
     let again = import(&office, "", &format!("{rows}Total,72.00,,\n")).await;
     assert_eq!(counts(&again), "200: 0 new, 0 changed, 3 same");
@@ -210,35 +211,36 @@ async fn a_row_of_totals_is_compared_with_the_money_of_the_rows() {
 
 #[actix_web::test]
 async fn the_page_imports_only_what_it_previewed() {
-    let office = Office::open().await;
+    let office = office_at_noon().await;
     let path = "/accounts/import";
-    let upload = office.ask("anna", Method::POST, "/accounts/import/file").body("Member,Who\n100,<b>Anna\n200,Boris\n");
+    let upload =
+        office.ask_as("anna", Method::POST, "/accounts/import/file").body("Member,Who\n100,<b>Anna\n200,Boris\n");
     assert_eq!(upload.send().await.unwrap().status(), 303);
     let page = async || office.page("anna", path).await.1;
     let id = async || between(&page().await, "name=\"id\" value=\"", "\"").unwrap().to_owned();
     assert!(page().await.contains("No column of cards"));
     let mapping = [("do", "preview"), ("id", &id().await), ("column0", "card"), ("column1", "name")];
-    assert_eq!(office.send("anna", path, &mapping).await, path);
+    assert_eq!(submit(&office, "anna", path, &mapping).await, path);
     assert!(page().await.contains("2 new, 0 changed") && page().await.contains("&#60;b&#62;Anna"));
 
     let outdated = id().await;
-    office.customer("Vera", "200").await;
-    let apply = async |id: &str| office.send("anna", path, &[("do", "apply"), ("id", id)]).await;
+    add_customer(&office, "Vera", "200").await;
+    let apply = async |id: &str| submit(&office, "anna", path, &[("do", "apply"), ("id", id)]).await;
     for _ in 0..2 {
         let refusal = apply(&outdated).await;
         assert!(refusal.starts_with("409 The data has changed"), "{refusal}");
     }
     assert!(apply("another").await.starts_with("409 This preview"));
-    assert!(office.api("get customers/100").await.starts_with("404"));
+    assert!(call_api(&office, "get customers/100").await.starts_with("404"));
     assert_eq!(apply(&id().await).await, path);
-    assert!(office.api("get customers/200").await.contains("Boris"));
+    assert!(call_api(&office, "get customers/200").await.contains("Boris"));
     office.node.shutdown().await;
 }
 
 #[actix_web::test]
 async fn the_command_previews_beside_a_head_office_and_imports_into_a_stopped_one() {
-    let office = Office::open().await;
-    office.customer("Boris", "200").await;
+    let office = office_at_noon().await;
+    add_customer(&office, "Boris", "200").await;
     let at = At::of(&office);
     let file = office.folder.path().join("customers.csv");
     std::fs::write(&file, FILE).unwrap();

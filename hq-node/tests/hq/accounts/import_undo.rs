@@ -6,16 +6,17 @@ use processing::desk::words::new_operation;
 use processing::machine::root::DeskAction;
 use processing::rules::ledger::AccountKind;
 use reqwest::Method;
+use sandbox::office::Office;
 use serde_json::{Value, json};
 
 use super::import::{FILE, counts, import};
-use super::office::{Office, StoreBook};
+use super::office::{StoreBook, add_customer, call_api, office_at_noon, statement_of, submit};
 
 const CARDS: &str = "Gift card,Balance,Status,Expires\n990001,25.00,Active,2027-12-31\n990002,40.00,Blocked,\n\
     990003,7.00,,2020-01-31\n990004,0,,\n";
 
 async fn step(office: &Office, who: &str, step: &str) -> (u16, Value) {
-    let answer = office.ask(who, Method::POST, &format!("/api/accounts/import/{step}")).send().await.unwrap();
+    let answer = office.ask_as(who, Method::POST, &format!("/api/accounts/import/{step}")).send().await.unwrap();
     (answer.status().as_u16(), answer.json().await.unwrap_or_default())
 }
 
@@ -27,8 +28,8 @@ async fn open_sums(office: &Office) -> Vec<(AccountKind, i128)> {
 
 #[actix_web::test]
 async fn undo_returns_every_balance_and_frees_the_numbers() {
-    let office = Office::open().await;
-    office.customer("Boris", "200").await;
+    let office = office_at_noon().await;
+    add_customer(&office, "Boris", "200").await;
     let people = import(&office, "programme=1", FILE).await.1;
     let cards = import(&office, "preview=true", CARDS).await.1;
     let apply = format!("apply?id={}", cards["import"]["id"].as_str().unwrap());
@@ -50,7 +51,7 @@ async fn undo_returns_every_balance_and_frees_the_numbers() {
 
     assert_eq!(open_sums(&office).await, []);
     for number in ["990001", "990002", "00100", "+79161234567"] {
-        assert!(office.api(&format!("get customers/{number}")).await.starts_with("404"), "{number}");
+        assert!(call_api(&office, &format!("get customers/{number}")).await.starts_with("404"), "{number}");
     }
     let list = office.page("anna", "/accounts").await.1;
     assert!(list.contains("Boris") && !list.contains("/accounts/2\""), "{list}");
@@ -58,19 +59,19 @@ async fn undo_returns_every_balance_and_frees_the_numbers() {
 
     assert_eq!(counts(&import(&office, "programme=1", FILE).await), "200: 1 new, 1 changed, 0 same");
     assert_eq!(counts(&import(&office, "", CARDS).await), "200: 4 new, 0 changed, 0 same");
-    assert!(office.statement("990001", "").await.starts_with("balance 25.00\n"));
+    assert!(statement_of(&office, "990001", "").await.starts_with("balance 25.00\n"));
     office.node.shutdown().await;
 }
 
 #[actix_web::test]
 async fn undo_leaves_whoever_was_used_or_edited_since() {
-    let office = Office::open().await;
+    let office = office_at_noon().await;
     let file = "Card,Name,Prepaid\n101,Spent,10\n102,Held,10\n103,Blocked,10\n104,At a till,10\n105,Corrected,10\n\
         106,Refilled,10\n107,Untouched,10\n";
     assert_eq!(counts(&import(&office, "", file).await), "200: 7 new, 0 changed, 0 same");
     for (key, (what, number)) in [("spend", 101), ("hold", 102), ("spend", 106), ("topup", 106)].iter().enumerate() {
         let body = format!(r#"{{"number":"{number}","wallet":"prepaid","amount":"3.00"}}"#);
-        let answer = office.api(&format!("{what} key{key} {body}")).await;
+        let answer = call_api(&office, &format!("{what} key{key} {body}")).await;
         assert!(answer.starts_with("20"), "{answer}");
     }
     let edit = office.node.accounts().ask(Vec::new(), |root, now| {
@@ -87,7 +88,7 @@ async fn undo_leaves_whoever_was_used_or_edited_since() {
     assert_eq!(undone["changed"], 1);
     let kept = ["106 Refilled", "105 Corrected", "104 At a till", "103 Blocked", "102 Held", "101 Spent"];
     assert_eq!(undone["notes"][0]["examples"], json!(kept));
-    assert!(office.statement("101", "").await.starts_with("balance 7.00\n"));
+    assert!(statement_of(&office, "101", "").await.starts_with("balance 7.00\n"));
     assert!(open_sums(&office).await.contains(&(AccountKind::TenderIn, -6_300)));
     assert_eq!(counts(&import(&office, "", file).await), "200: 1 new, 0 changed, 6 same");
     shop.close().await;
@@ -96,8 +97,8 @@ async fn undo_leaves_whoever_was_used_or_edited_since() {
 
 #[actix_web::test]
 async fn undo_restores_a_customer_whom_two_rows_have_changed() {
-    let office = Office::open().await;
-    office.customer("Anna", "100").await;
+    let office = office_at_noon().await;
+    add_customer(&office, "Anna", "100").await;
     import(&office, "", "Card,Name\n100|101,Anna\n").await;
     let file = "Card,Name,Credit limit,Blocked\n100|102,Ann,50,no\n101,Annie,70,yes\n";
     assert_eq!(counts(&import(&office, "", file).await), "200: 0 new, 2 changed, 0 same");
@@ -111,12 +112,12 @@ async fn undo_restores_a_customer_whom_two_rows_have_changed() {
 
 #[actix_web::test]
 async fn an_erasure_reaches_waiting_files_and_what_is_kept_for_undo() {
-    let office = Office::open().await;
-    office.customer("Maiden Name", "100").await;
-    office.customer("Boris", "200").await;
+    let office = office_at_noon().await;
+    add_customer(&office, "Maiden Name", "100").await;
+    add_customer(&office, "Boris", "200").await;
     let applied = import(&office, "", "Card,Name\n100,Married Name\n200,Bob\n").await.1;
     let waiting = import(&office, "preview=true", "Card,Name\n100,Third Name\n").await.1;
-    let erasure = office.ask("boris", Method::DELETE, "/api/accounts/customers/100/personal-data").send().await;
+    let erasure = office.ask_as("boris", Method::DELETE, "/api/accounts/customers/100/personal-data").send().await;
     assert_eq!(erasure.unwrap().status(), 200);
 
     let id_of = |answer: &Value| answer["import"]["id"].as_str().unwrap().to_owned();
@@ -124,15 +125,15 @@ async fn an_erasure_reaches_waiting_files_and_what_is_kept_for_undo() {
     let undone = step(&office, "anna", &format!("undo?id={}", id_of(&applied))).await.1;
     // A customer who was still in the record would be listed as edited.
     assert_eq!(json!([undone["changed"], undone["notes"]]), json!([1, []]));
-    assert!(office.api("get customers/200").await.contains("Boris"));
-    assert!(office.api("get customers/100").await.starts_with("404"));
+    assert!(call_api(&office, "get customers/200").await.contains("Boris"));
+    assert!(call_api(&office, "get customers/100").await.starts_with("404"));
     office.node.shutdown().await;
 }
 
 #[actix_web::test]
 async fn a_file_of_many_turns_and_a_record_of_megabytes_is_undone() {
     const ROWS: u32 = 12_000;
-    let office = Office::open().await;
+    let office = office_at_noon().await;
     let rows = Vec::from_iter((0..ROWS).map(|row| format!("{},1.01", 5_000_000 + row)));
     let file = format!("Card,Prepaid\n{}\n", rows.join("\n"));
     assert_eq!(import(&office, "", &file).await.1["new"], ROWS);
@@ -143,7 +144,7 @@ async fn a_file_of_many_turns_and_a_record_of_megabytes_is_undone() {
 
 #[actix_web::test]
 async fn undo_goes_back_through_the_imports_that_changed_something() {
-    let office = Office::open().await;
+    let office = office_at_noon().await;
     let people = "Card,Name,Prepaid\n101,Anna,10\n";
     import(&office, "name=people.csv", people).await;
     import(&office, "name=cards.csv", CARDS).await;
@@ -161,7 +162,7 @@ async fn undo_goes_back_through_the_imports_that_changed_something() {
 
 #[actix_web::test]
 async fn a_step_that_never_ended_is_reported_as_interrupted() {
-    let office = Office::open().await;
+    let office = office_at_noon().await;
     import(&office, "", "Card,Name,Prepaid\n101,Anna,10\n").await;
     import(&office, "name=cards.csv", CARDS).await;
     for (age_ms, is_reported) in [(0, false), (16 * 60_000, true)] {
@@ -175,6 +176,6 @@ async fn a_step_that_never_ended_is_reported_as_interrupted() {
         let (status, refusal) = step(&office, "anna", "undo").await;
         assert_eq!((status, refusal.to_string().contains(advice)), (422, is_reported), "{refusal}");
     }
-    assert!(office.statement("101", "").await.starts_with("balance 10.00\n"), "the earlier import stays");
+    assert!(statement_of(&office, "101", "").await.starts_with("balance 10.00\n"), "the earlier import stays");
     office.node.shutdown().await;
 }

@@ -5,10 +5,7 @@ use std::sync::Arc;
 
 use chrono::DateTime;
 use dataserver::requests::{PutTillSettings, SettingsKey};
-use db::scratch;
 use domain::tender::Wallet;
-use hq_node::node::HqNode;
-use hq_node::settings::HqSettings;
 use link::apply::{Peer, PeerRole};
 use messages::v1::accounts::IdentifyCustomer;
 use processing::desk::changes::{NewCustomer, open};
@@ -18,140 +15,92 @@ use processing::machine::subordinate::{Subordinate, SubordinatePolicy};
 use processing::root_client::RootClient;
 use processing::root_side::{LocalConnection, root_router};
 use processing::store_side::RootSync;
-use program::hq_location::DATABASE_FILE;
-use reqwest::{Client, Method, RequestBuilder, StatusCode, redirect};
+use reqwest::{Method, StatusCode};
 use runtime::clock::Clock;
 use runtime::node::{Node, Tree};
 use runtime::spec::{ChildSpec, Strategy};
+use sandbox::office::{Office, api_client};
+use sandbox::visitor::with_form;
 use serde_json::Value;
-use web::authentication::ApiClient;
-use web::rights::{Role, StoreScope};
+use web::rights::Role;
 
 pub(crate) const MONEY: u32 = 643;
 /// Administrators, a web shop, and a read-only user.
 pub(crate) const PEOPLE: [(&str, Role); 4] =
     [("anna", Role::HqAdmin), ("boris", Role::HqAdmin), ("shop", Role::Shop), ("eve", Role::HqAnalyst)];
 
-pub(crate) struct Office {
-    pub(crate) node: HqNode,
-    pub(crate) clock: Clock,
-    pub(crate) folder: tempfile::TempDir,
-    /// The address of its database, if that is not a file in the folder.
-    pub(crate) database: Option<String>,
-    client: Client,
+pub(crate) async fn office_at_noon() -> Office {
+    let clock = Clock::by_hand(DateTime::parse_from_rfc3339("2026-11-25T12:00:00+03:00").unwrap());
+    let machines = Vec::from(PEOPLE.map(|(name, role)| api_client(name, role)));
+    Office::open_with(tempfile::tempdir().unwrap(), clock, |settings| settings.machines = machines).await
 }
 
-fn token(name: &str) -> String {
-    format!("a-long-token-of-{name}")
+/// A customer with prepaid money and points of programme 1, both empty.
+pub(crate) async fn add_customer(office: &Office, name: &str, number: &str) -> u64 {
+    let new = NewCustomer {
+        name: name.to_owned(),
+        numbers: vec![number.to_owned()],
+        birthday: None,
+        brought_by: None,
+        wallets: wallets(),
+    };
+    let opened = office.node.accounts().ask(Vec::new(), move |root, now| open(root, new, now));
+    opened.await.unwrap().unwrap()
 }
 
-impl Office {
-    pub(crate) async fn open() -> Office {
-        let folder = tempfile::tempdir().unwrap();
-        let mut settings = HqSettings::in_process(folder.path());
-        settings.database = scratch::address(folder.path(), DATABASE_FILE).await;
-        let machine = |(name, role): (&str, Role)| ApiClient {
-            machine: name.to_owned(),
-            token: token(name),
-            role,
-            stores: StoreScope::default(),
-        };
-        settings.machines = PEOPLE.into_iter().map(machine).collect();
-        let clock = Clock::by_hand(DateTime::parse_from_rfc3339("2026-11-25T12:00:00+03:00").unwrap());
-        let database = settings.database.clone();
-        let node = HqNode::start_at(settings, clock.clone()).await.unwrap();
-        let client = harness::http_client_builder().redirect(redirect::Policy::none()).build().unwrap();
-        Office { node, clock, folder, database, client }
-    }
+/// Publish a section of the tills' settings for the chain.
+pub(crate) async fn publish(office: &Office, section: &str, json: &str) {
+    let key = SettingsKey { section: section.to_owned(), store: None };
+    office.node.changes().put_till_settings.ask(PutTillSettings { key, json: json.to_owned() }).await.unwrap().unwrap();
+}
 
-    pub(crate) fn ask(&self, who: &str, method: Method, path: &str) -> RequestBuilder {
-        self.client.request(method, format!("http://{}{path}", self.node.addr())).bearer_auth(token(who))
-    }
+/// A CSV download, without the byte order mark that it must have.
+pub(crate) async fn download_csv(office: &Office, who: &str, path: &str) -> String {
+    office.page(who, path).await.1.strip_prefix('\u{feff}').unwrap().to_owned()
+}
 
-    /// A customer with prepaid money and points of programme 1, both empty.
-    pub(crate) async fn customer(&self, name: &str, number: &str) -> u64 {
-        let new = NewCustomer {
-            name: name.to_owned(),
-            numbers: vec![number.to_owned()],
-            birthday: None,
-            brought_by: None,
-            wallets: wallets(),
-        };
-        let opened = self.node.accounts().ask(Vec::new(), move |root, now| open(root, new, now));
-        opened.await.unwrap().unwrap()
+/// Send a form. Returns where it leads, or the sentence of the refusal.
+pub(crate) async fn submit(office: &Office, who: &str, path: &str, fields: &[(&str, &str)]) -> String {
+    let answer = with_form(office.ask_as(who, Method::POST, path), fields).send().await.unwrap();
+    if answer.status() == StatusCode::SEE_OTHER {
+        return answer.headers()["location"].to_str().unwrap().to_owned();
     }
+    let status = answer.status();
+    let text = answer.text().await.unwrap();
+    let refusal = between(&text, "role=\"alert\">", "</p>").unwrap_or(&text);
+    format!("{} {}", status.as_u16(), refusal.replace("&#34;", "\""))
+}
 
-    /// Publish a section of the tills' settings for the chain.
-    pub(crate) async fn publish(&self, section: &str, json: &str) {
-        let key = SettingsKey { section: section.to_owned(), store: None };
-        self.node
-            .changes()
-            .put_till_settings
-            .ask(PutTillSettings { key, json: json.to_owned() })
-            .await
-            .unwrap()
-            .unwrap();
+/// Call the API as the web shop. Returns the answer on one line.
+pub(crate) async fn call_api(office: &Office, line: &str) -> String {
+    let mut words = line.trim().splitn(3, ' ');
+    let what = words.next().unwrap();
+    let key = words.next().unwrap_or("-");
+    let body = words.next().unwrap_or("");
+    if what == "get" {
+        let answer = office.ask_as("shop", Method::GET, &format!("/api/accounts/{key}")).send().await.unwrap();
+        return told(answer).await;
     }
+    let mut request = office.ask_as("shop", Method::POST, &format!("/api/accounts/{what}")).body(body.to_owned());
+    if key != "-" {
+        request = request.header("Idempotency-Key", key);
+    }
+    told(request.send().await.unwrap()).await
+}
 
-    pub(crate) async fn page(&self, who: &str, path: &str) -> (StatusCode, String) {
-        let answer = self.ask(who, Method::GET, path).send().await.unwrap();
-        (answer.status(), answer.text().await.unwrap())
+/// The statement of a wallet, one movement per line.
+pub(crate) async fn statement_of(office: &Office, number: &str, query: &str) -> String {
+    let path = format!("/api/accounts/customers/{number}/statement?{query}");
+    let answer = office.ask_as("shop", Method::GET, &path).send().await.unwrap().json::<Value>().await.unwrap();
+    let mut text = format!("balance {}\n", answer["balance"].as_str().unwrap());
+    for line in answer["lines"].as_array().unwrap() {
+        let field = |name: &str| line[name].as_str().unwrap_or_default();
+        let what = field("movement");
+        let amount = field("amount");
+        let held = field("held");
+        writeln!(text, "{what} {amount} held {held} -> {}", field("balance")).unwrap();
     }
-
-    /// A CSV download, without the byte order mark that it must have.
-    pub(crate) async fn csv(&self, who: &str, path: &str) -> String {
-        self.page(who, path).await.1.strip_prefix('\u{feff}').unwrap().to_owned()
-    }
-
-    /// Send a form. Returns where it leads, or the sentence of the refusal.
-    pub(crate) async fn send(&self, who: &str, path: &str, fields: &[(&str, &str)]) -> String {
-        let mut body = String::new();
-        for (name, value) in fields {
-            let escaped: String = value.bytes().map(|byte| format!("%{byte:02X}")).collect();
-            write!(body, "{name}={escaped}&").unwrap();
-        }
-        let request = self.ask(who, Method::POST, path).header("content-type", "application/x-www-form-urlencoded");
-        let answer = request.body(body).send().await.unwrap();
-        if answer.status() == StatusCode::SEE_OTHER {
-            return answer.headers()["location"].to_str().unwrap().to_owned();
-        }
-        let status = answer.status();
-        let text = answer.text().await.unwrap();
-        let refusal = between(&text, "role=\"alert\">", "</p>").unwrap_or(&text);
-        format!("{} {}", status.as_u16(), refusal.replace("&#34;", "\""))
-    }
-
-    /// Call the API as the web shop. Returns the answer on one line.
-    pub(crate) async fn api(&self, line: &str) -> String {
-        let mut words = line.trim().splitn(3, ' ');
-        let what = words.next().unwrap();
-        let key = words.next().unwrap_or("-");
-        let body = words.next().unwrap_or("");
-        if what == "get" {
-            let answer = self.ask("shop", Method::GET, &format!("/api/accounts/{key}")).send().await.unwrap();
-            return told(answer).await;
-        }
-        let mut request = self.ask("shop", Method::POST, &format!("/api/accounts/{what}")).body(body.to_owned());
-        if key != "-" {
-            request = request.header("Idempotency-Key", key);
-        }
-        told(request.send().await.unwrap()).await
-    }
-
-    /// The statement of a wallet, one movement per line.
-    pub(crate) async fn statement(&self, number: &str, query: &str) -> String {
-        let path = format!("/api/accounts/customers/{number}/statement?{query}");
-        let answer = self.ask("shop", Method::GET, &path).send().await.unwrap().json::<Value>().await.unwrap();
-        let mut text = format!("balance {}\n", answer["balance"].as_str().unwrap());
-        for line in answer["lines"].as_array().unwrap() {
-            let field = |name: &str| line[name].as_str().unwrap_or_default();
-            let what = field("movement");
-            let amount = field("amount");
-            let held = field("held");
-            writeln!(text, "{what} {amount} held {held} -> {}", field("balance")).unwrap();
-        }
-        text
-    }
+    text
 }
 
 fn wallets() -> Vec<CustomerWallet> {

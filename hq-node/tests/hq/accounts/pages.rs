@@ -2,7 +2,9 @@
 
 use expect_test::expect;
 
-use super::office::{MONEY, Office, StoreBook, between};
+use super::office::{
+    MONEY, StoreBook, add_customer, between, call_api, download_csv, office_at_noon, statement_of, submit,
+};
 
 /// The hidden field of the form that does `what`.
 fn operation(page: &str, what: &str) -> String {
@@ -13,11 +15,11 @@ fn operation(page: &str, what: &str) -> String {
 
 #[actix_web::test]
 async fn every_page_answers_and_lists_are_files() {
-    let office = Office::open().await;
-    let owner = office.customer("Anna <b>Karenina</b>", "4600000000100").await;
+    let office = office_at_noon().await;
+    let owner = add_customer(&office, "Anna <b>Karenina</b>", "4600000000100").await;
     let shop = StoreBook::open(&office, "S1").await;
-    office.api(r#"topup t1 {"number":"4600000000100","wallet":"prepaid","amount":"100"}"#).await;
-    office.api(r#"hold h1 {"number":"4600000000100","wallet":"prepaid","amount":"20"}"#).await;
+    call_api(&office, r#"topup t1 {"number":"4600000000100","wallet":"prepaid","amount":"100"}"#).await;
+    call_api(&office, r#"hold h1 {"number":"4600000000100","wallet":"prepaid","amount":"20"}"#).await;
     shop.meets("4600000000100", &office).await;
     let customer = format!("/accounts/{owner}");
     let paths = [
@@ -56,7 +58,7 @@ async fn every_page_answers_and_lists_are_files() {
         store,what,wallet,asset,customers,amount
         S1,may be spent,prepaid,643,1,80.00
     "#]]
-    .assert_eq(&office.csv("eve", "/accounts/stores?format=csv").await);
+    .assert_eq(&download_csv(&office, "eve", "/accounts/stores?format=csv").await);
     for path in ["/accounts/999", "/accounts/x", "/accounts/gift/numbers?q=none"] {
         assert_eq!(office.page("anna", path).await.0.as_u16(), 404, "{path}");
     }
@@ -66,15 +68,15 @@ async fn every_page_answers_and_lists_are_files() {
 
 #[actix_web::test]
 async fn a_correction_needs_two_people() {
-    let office = Office::open().await;
-    let owner = office.customer("Anna", "100").await;
+    let office = office_at_noon().await;
+    let owner = add_customer(&office, "Anna", "100").await;
     let path = format!("/accounts/{owner}");
     let operation = operation(&office.page("anna", &path).await.1, "adjust");
     let wallet = format!("prepaid.{MONEY}");
     let adjust = async |amount: &str, reason: &str| {
         let fields =
             [("do", "adjust"), ("operation", &operation), ("wallet", &wallet), ("amount", amount), ("reason", reason)];
-        office.send("anna", &path, &fields).await
+        submit(&office, "anna", &path, &fields).await
     };
     assert!(adjust("5", " ").await.starts_with("422 A reason is needed"));
     assert!(adjust("5e2", "x").await.starts_with("422 An amount is digits"));
@@ -82,12 +84,12 @@ async fn a_correction_needs_two_people() {
     assert_eq!(adjust("500.00", "a broken till").await, format!("{path}?done=asked"));
     assert_eq!(adjust("500.00", "a broken till").await, format!("{path}?done=asked"), "sent twice, asked once");
     assert!(adjust("600.00", "a broken till").await.starts_with("422"), "the same page cannot ask for more");
-    expect!["balance 0.00\n"].assert_eq(&office.statement("100", "wallet=prepaid").await);
+    expect!["balance 0.00\n"].assert_eq(&statement_of(&office, "100", "wallet=prepaid").await);
 
     let page = office.page("boris", "/accounts/requests").await.1;
     assert!(page.contains("give 500.00: prepaid of customer 1 (a broken till)"), "{page}");
     let judge = async |who: &str, action: &str| {
-        office.send(who, "/accounts/requests", &[("do", action), ("operation", &operation)]).await
+        submit(&office, who, "/accounts/requests", &[("do", action), ("operation", &operation)]).await
     };
     assert_eq!(judge("anna", "allow").await, "422 Another person must allow it.");
     assert_eq!(judge("eve", "allow").await.split(' ').next(), Some("403"));
@@ -97,7 +99,7 @@ async fn a_correction_needs_two_people() {
         balance 500.00
         manual_adjustment 500.00 held 0.00 -> 500.00
     "#]]
-    .assert_eq(&office.statement("100", "wallet=prepaid").await);
+    .assert_eq(&statement_of(&office, "100", "wallet=prepaid").await);
     let page = office.page("eve", "/accounts/requests").await.1;
     assert!(page.contains("allowed by boris"), "{page}");
     office.node.shutdown().await;
@@ -105,10 +107,10 @@ async fn a_correction_needs_two_people() {
 
 #[actix_web::test]
 async fn a_correction_below_zero_waits_for_what_stores_hold() {
-    let office = Office::open().await;
-    let owner = office.customer("Anna", "100").await;
+    let office = office_at_noon().await;
+    let owner = add_customer(&office, "Anna", "100").await;
     let shop = StoreBook::open(&office, "S1").await;
-    office.api(r#"topup t1 {"number":"100","wallet":"prepaid","amount":"100"}"#).await;
+    call_api(&office, r#"topup t1 {"number":"100","wallet":"prepaid","amount":"100"}"#).await;
     shop.meets("100", &office).await;
     let path = format!("/accounts/{owner}");
     let wallet = format!("prepaid.{MONEY}");
@@ -121,11 +123,11 @@ async fn a_correction_below_zero_waits_for_what_stores_hold() {
             ("amount", amount),
             ("reason", "x"),
         ];
-        assert_eq!(office.send("anna", &path, &fields).await, format!("{path}?done=asked"));
+        assert_eq!(submit(&office, "anna", &path, &fields).await, format!("{path}?done=asked"));
         operation
     };
     let allow = async |operation: &str| {
-        office.send("boris", "/accounts/requests", &[("do", "allow"), ("operation", operation)]).await
+        submit(&office, "boris", "/accounts/requests", &[("do", "allow"), ("operation", operation)]).await
     };
     let operation = ask("-70.00").await;
     let first = allow(&operation).await;
@@ -147,19 +149,19 @@ async fn a_correction_below_zero_waits_for_what_stores_hold() {
 
 #[actix_web::test]
 async fn a_lost_store_is_fenced_and_written_off_by_two() {
-    let office = Office::open().await;
-    office.customer("Anna", "100").await;
+    let office = office_at_noon().await;
+    add_customer(&office, "Anna", "100").await;
     let shop = StoreBook::open(&office, "S1").await;
-    office.api(r#"topup t1 {"number":"100","wallet":"prepaid","amount":"100"}"#).await;
+    call_api(&office, r#"topup t1 {"number":"100","wallet":"prepaid","amount":"100"}"#).await;
     shop.meets("100", &office).await;
     shop.close().await;
     let by_two = async |action: &str| {
         let operation = operation(&office.page("anna", "/accounts/stores").await.1, action);
         let fields = [("do", action), ("operation", &operation), ("store", "1"), ("reason", "it burned down")];
-        assert_eq!(office.send("anna", "/accounts/stores", &fields).await, "/accounts/stores?done=asked");
+        assert_eq!(submit(&office, "anna", "/accounts/stores", &fields).await, "/accounts/stores?done=asked");
         let fields = [("do", "allow"), ("operation", operation.as_str())];
-        assert_eq!(office.send("boris", "/accounts/requests", &fields).await, "/accounts/requests?done=saved");
-        office.csv("eve", "/accounts/stores?format=csv").await
+        assert_eq!(submit(&office, "boris", "/accounts/requests", &fields).await, "/accounts/requests?done=saved");
+        download_csv(&office, "eve", "/accounts/stores?format=csv").await
     };
     expect![[r#"
         store,what,wallet,asset,customers,amount
@@ -170,14 +172,14 @@ async fn a_lost_store_is_fenced_and_written_off_by_two() {
         store,what,wallet,asset,customers,amount
     "#]]
     .assert_eq(&by_two("write_off").await);
-    let spent = office.api(r#"spend s1 {"number":"100","wallet":"prepaid","amount":"100"}"#).await;
+    let spent = call_api(&office, r#"spend s1 {"number":"100","wallet":"prepaid","amount":"100"}"#).await;
     assert!(spent.starts_with("200"), "{spent}");
     office.node.shutdown().await;
 }
 
 #[actix_web::test]
 async fn gift_cards_are_issued_in_a_batch() {
-    let office = Office::open().await;
+    let office = office_at_noon().await;
     let issue = async |label: &str, count: &str, value: &str| {
         let fields = [
             ("do", "issue"),
@@ -187,7 +189,7 @@ async fn gift_cards_are_issued_in_a_batch() {
             ("value", value),
             ("valid_days", "365"),
         ];
-        office.send("anna", "/accounts/gift", &fields).await
+        submit(&office, "anna", "/accounts/gift", &fields).await
     };
     assert_eq!(issue("Spring", "300", "25.00").await, "/accounts/gift?done=saved");
     assert!(issue("Spring", "1", "25.00").await.starts_with("422 Cards were issued under the label \"Spring\" before"));
@@ -207,21 +209,21 @@ async fn gift_cards_are_issued_in_a_batch() {
     assert!(!office.page("eve", "/accounts").await.1.contains(number), "whole numbers are for administrators");
 
     let spend = |key: &str| format!(r#"spend {key} {{"number":"{number}","wallet":"gift","amount":"5.00"}}"#);
-    assert!(office.api(&spend("s1")).await.starts_with("200"));
+    assert!(call_api(&office, &spend("s1")).await.starts_with("200"));
     assert_eq!(
-        office.send("anna", "/accounts/gift", &[("do", "block"), ("number", number)]).await,
+        submit(&office, "anna", "/accounts/gift", &[("do", "block"), ("number", number)]).await,
         "/accounts/gift?done=saved"
     );
-    assert!(office.api(&spend("s2")).await.starts_with("422 card_blocked"));
+    assert!(call_api(&office, &spend("s2")).await.starts_with("422 card_blocked"));
     office.node.shutdown().await;
 }
 
 #[actix_web::test]
 async fn a_customer_is_added_and_a_budget_set_on_a_page() {
-    let office = Office::open().await;
+    let office = office_at_noon().await;
     let add = async |fields: &[(&str, &str)]| {
         let fields: Vec<_> = [("do", "add")].iter().chain(fields).copied().collect();
-        office.send("anna", "/accounts", &fields).await
+        submit(&office, "anna", "/accounts", &fields).await
     };
     let anna = [
         ("name", "Anna"),
@@ -236,26 +238,26 @@ async fn a_customer_is_added_and_a_budget_set_on_a_page() {
     assert_eq!(add(&[("name", " ")]).await, "422 A name has 1 to 200 bytes.");
     assert!(add(&[("name", "B"), ("birthday", "02-30")]).await.starts_with("422 A birthday is month and day"));
     assert!(office.page("eve", "/accounts?q=%2B4917").await.1.contains("/accounts/1"));
-    let change = async |fields: &[(&str, &str)]| office.send("anna", "/accounts/1", fields).await;
+    let change = async |fields: &[(&str, &str)]| submit(&office, "anna", "/accounts/1", fields).await;
     assert_eq!(change(&[("do", "add_card"), ("number", "101"), ("day_max", "50.00")]).await, "/accounts/1?done=saved");
     assert!(change(&[("do", "add_card"), ("number", "101")]).await.starts_with("422 The number 101 is in use"));
-    let limited = office.api(r#"spend s0 {"number":"101","wallet":"prepaid","amount":"50.01"}"#).await;
+    let limited = call_api(&office, r#"spend s0 {"number":"101","wallet":"prepaid","amount":"50.01"}"#).await;
     assert_eq!(limited, "422 operation_refused: The card may spend at most 50.00 a day.");
     assert_eq!(
         change(&[("do", "wallet"), ("wallet", "credit"), ("asset", "643"), ("limit", "300.00")]).await,
         "/accounts/1?done=saved"
     );
-    let spent = office.api(r#"spend s1 {"number":"100","wallet":"credit","amount":"300.00"}"#).await;
+    let spent = call_api(&office, r#"spend s1 {"number":"100","wallet":"credit","amount":"300.00"}"#).await;
     assert!(spent.starts_with("200"), "{spent}");
     assert!(change(&[("do", "wallet"), ("wallet", "points"), ("asset", "1"), ("limit", "5")]).await.starts_with("422"));
 
     let budget = [("campaign", "7"), ("asset", "1"), ("budget", "1000.00")];
-    assert_eq!(office.send("anna", "/accounts/budgets", &budget).await, "/accounts/budgets?done=saved");
+    assert_eq!(submit(&office, "anna", "/accounts/budgets", &budget).await, "/accounts/budgets?done=saved");
     expect![[r#"
         campaign,asset,given,budget,left
         7,1,0.00,1000.00,1000.00
     "#]]
-    .assert_eq(&office.csv("eve", "/accounts/budgets?format=csv").await);
+    .assert_eq(&download_csv(&office, "eve", "/accounts/budgets?format=csv").await);
 
     assert_eq!(add(&[("name", "Boris"), ("card", "300"), ("brought_by", "101")]).await, "/accounts/2?done=saved");
     assert!(office.page("eve", "/accounts/2").await.1.contains("customer 1"));
@@ -273,9 +275,9 @@ fn form_of<'p>(page: &'p str, what: &str) -> &'p str {
 
 #[actix_web::test]
 async fn an_old_form_does_not_undo_a_colleagues_change() {
-    let office = Office::open().await;
-    office.customer("Anna", "100").await;
-    office.customer("Boris", "200").await;
+    let office = office_at_noon().await;
+    add_customer(&office, "Anna", "100").await;
+    add_customer(&office, "Boris", "200").await;
     let customer = "/accounts/1";
     let budgets = "/accounts/budgets";
     for (path, action, fixed, field, [theirs, mine], change) in [
@@ -289,7 +291,7 @@ async fn an_old_form_does_not_undo_a_colleagues_change() {
         let page = office.page("anna", path).await.1;
         let seen = between(form_of(&page, action), "name=\"seen\" value=\"", "\"").unwrap().replace("&#34;", "\"");
         let save = async |who, value| {
-            office.send(who, path, &[fixed, &[("do", action), ("seen", &seen), (field, value)]].concat()).await
+            submit(&office, who, path, &[fixed, &[("do", action), ("seen", &seen), (field, value)]].concat()).await
         };
         assert_eq!(save("boris", theirs).await, format!("{path}?done=saved"));
         for _ in 0..2 {
@@ -302,8 +304,8 @@ async fn an_old_form_does_not_undo_a_colleagues_change() {
 
 #[actix_web::test]
 async fn final_actions_ask_and_mistakes_keep_the_form() {
-    let office = Office::open().await;
-    office.customer("Anna", "100").await;
+    let office = office_at_noon().await;
+    add_customer(&office, "Anna", "100").await;
     let page = office.page("anna", "/accounts/1").await.1 + &office.page("anna", "/accounts/gift").await.1;
     for action in ["transfer", "merge", "replace_card", "block", "issue"] {
         assert!(form_of(&page, action).contains("class=\"sure\""), "{action}");
@@ -313,12 +315,16 @@ async fn final_actions_ask_and_mistakes_keep_the_form() {
     assert!(status == 400 && page.contains("is not a date and time") && page.contains("value=\"yesterday\""));
 
     office.node.accounts().ask(Vec::new(), |root, _| root.number_of("S1")).await.unwrap();
-    let request = office.ask("anna", reqwest::Method::POST, "/accounts/stores").body("do=fence&reason=flooded");
+    let request = office.ask_as("anna", reqwest::Method::POST, "/accounts/stores").body("do=fence&reason=flooded");
     let answer = request.header("content-type", "application/x-www-form-urlencoded").send().await.unwrap();
     assert_eq!(answer.status(), 400);
     assert!(form_of(&answer.text().await.unwrap(), "fence").contains("value=\"flooded\""));
     for what in ["hold", "capture", "void", "topup", "spend", "transfer"] {
-        assert!(office.api(&format!("{what} k1 \u{feff}{{\"amout\":\"1\"}}")).await.contains("unknown field `amout`"));
+        assert!(
+            call_api(&office, &format!("{what} k1 \u{feff}{{\"amout\":\"1\"}}"))
+                .await
+                .contains("unknown field `amout`")
+        );
     }
     office.node.shutdown().await;
 }

@@ -10,9 +10,10 @@ use hq_node::tiers::tiers_of;
 use migrations::trade::sales_customer::{ActiveModel, Entity};
 use processing::machine::root::Root;
 use processing::rules::tiers::tier;
+use sandbox::office::Office;
 use sea_orm::{ActiveValue::Set, EntityTrait, TransactionTrait};
 
-use super::office::{Office, customer_of};
+use super::office::{add_customer, customer_of, office_at_noon, publish};
 
 const PROGRAMME: &str = r#"{"programmes": [{"asset": 1, "name": "Points", "from": "2026-01-01", "tiers": {"by": "turnover",
     "period_days": 30, "levels": [{"name": "silver", "from": "100.00", "keep_days": 5},
@@ -53,9 +54,9 @@ fn at(office: &Office, on: &str) {
 
 #[actix_web::test]
 async fn a_customer_goes_up_at_once_and_down_when_the_keep_period_ends() {
-    let office = Office::open().await;
-    office.publish("loyalty", PROGRAMME).await;
-    let owner = office.customer("Vera", "7001").await;
+    let office = office_at_noon().await;
+    publish(&office, "loyalty", PROGRAMME).await;
+    let owner = add_customer(&office, "Vera", "7001").await;
     let database = office.node.database().clone();
     let rows = vec![bought("7001", day("2026-11-20"), 45_000, 0), bought("7001", day("2026-11-25"), 9_000, 1_500)];
     Entity::insert_many(rows).exec(&database.writer).await.unwrap();
@@ -73,7 +74,7 @@ async fn a_customer_goes_up_at_once_and_down_when_the_keep_period_ends() {
 #[actix_web::test]
 async fn a_night_is_what_the_documents_say() {
     let customers = std::env::var("OPENSTORE_TIER_CUSTOMERS").ok().and_then(|n| n.parse().ok()).unwrap_or(1_500_usize);
-    let office = Office::open().await;
+    let office = office_at_noon().await;
     let made = move |root: &mut Root, _| {
         for number in 0..customers {
             root.open_customer(customer_of(&format!("8{number:09}"))).unwrap();
@@ -105,7 +106,7 @@ async fn a_night_is_what_the_documents_say() {
     transaction.commit().await.unwrap();
 
     let began = Instant::now();
-    office.publish("loyalty", PROGRAMME).await;
+    publish(&office, "loyalty", PROGRAMME).await;
     // Wait for the last customer who gets a tier.
     let rules = tiers_of(&database.reader, day("2026-11-25")).await.unwrap().unwrap();
     let of = |history: &[(NaiveDate, Money)]| tier(&rules.tiers, history, rules.day, None).current.unwrap_or_default();

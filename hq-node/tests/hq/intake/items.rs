@@ -10,7 +10,7 @@ use messages::codec::to_body;
 use messages::v1::exchange::{ImportRecord, ImportWarning, ItemChange, PriceChange};
 use messages::v1::settings::{TILL_SETTINGS, TaxRules};
 
-use super::{Office, with_office};
+use super::{Intake, with_intake};
 
 fn priced(code: &str, price: &str) -> ItemChange {
     ItemChange { price: Some(price.parse().unwrap()), ..ItemChange::of(code) }
@@ -25,7 +25,7 @@ fn barcode(code: &str, barcode: &str) -> ImportRecord {
     ItemChange { add_barcodes: vec![barcode.into()], ..ItemChange::of(code) }.into()
 }
 
-impl Office {
+impl Intake {
     async fn items(&self) -> Vec<Item> {
         browse::items(&self.node.database().reader, "", "", None, 10).await.unwrap().items
     }
@@ -38,30 +38,30 @@ impl Office {
 
 #[test]
 fn records_change_only_what_they_name_and_can_be_undone() {
-    with_office(async |office| {
+    with_intake(async |intake| {
         let first = [barcode("TEA", "31"), item("MILK", "80", &["11"]), item("TEA", "5", &[]), barcode("MILK", "12")];
-        assert_eq!(office.take(&first).await, "items: 2 new");
-        assert_eq!(office.take(&first).await, "items: 2 unchanged");
+        assert_eq!(intake.take(&first).await, "items: 2 new");
+        assert_eq!(intake.take(&first).await, "items: 2 unchanged");
         let before = "milk 80.00 22% [11 12], tea 5.00 22% []";
-        assert_eq!(office.catalogue().await, before);
+        assert_eq!(intake.catalogue().await, before);
         let less = ItemChange { remove_barcodes: vec!["11".into()], ..priced("MILK", "90") };
         let second = [priced("MILK", "1").into(), less.into(), ImportRecord::RemoveItem { code: "TEA".into() }];
-        assert_eq!(office.take(&second).await, "items: 1 changed, 1 removed");
-        assert_eq!(office.catalogue().await, "milk 90.00 22% [12]");
-        let past: Vec<_> = office.items().await[0].past_prices.iter().map(|past| past.price.to_string()).collect();
+        assert_eq!(intake.take(&second).await, "items: 1 changed, 1 removed");
+        assert_eq!(intake.catalogue().await, "milk 90.00 22% [12]");
+        let past: Vec<_> = intake.items().await[0].past_prices.iter().map(|past| past.price.to_string()).collect();
         assert_eq!(past, ["80.00"], "the price in the middle of the file was never in force");
         let undo = Import { subject: ImportSubject::Items, id: None, step: ImportStep::Undo };
-        office.node.changes().import.ask(undo).await.unwrap().unwrap().await.unwrap();
-        assert_eq!(office.catalogue().await, before);
+        intake.node.changes().import.ask(undo).await.unwrap().unwrap().await.unwrap();
+        assert_eq!(intake.catalogue().await, before);
     });
 }
 
 #[test]
 fn a_bad_value_costs_only_itself_and_a_truncated_file_changes_nothing() {
-    with_office(async |office| {
+    with_intake(async |intake| {
         let milk = ItemChange { name: Some("milk".into()), vat: Some(VatRate::percent(10)), ..priced("MILK", "80") };
-        office.take(&[milk.into(), barcode("MILK", "11")]).await;
-        office.default_vat = None;
+        intake.take(&[milk.into(), barcode("MILK", "11")]).await;
+        intake.default_vat = None;
         let records = [
             item("TEA", "5", &["4600000000016", "11"]),
             priced("MILK", "0").into(),
@@ -81,8 +81,8 @@ fn a_bad_value_costs_only_itself_and_a_truncated_file_changes_nothing() {
             line 1: new items without a VAT rate (2) get VAT 10: see default_vat
             line 1: item MILK has the barcode 11 too; both keep it
             line 7: item WHAT is not in the catalogue; it waits for a name
-            items: 1 new, 1 unchanged, 2 waiting for a price or name, 1 skipped"#]].assert_eq(&office.take(&records).await);
-        let cut = office.read(
+            items: 1 new, 1 unchanged, 2 waiting for a price or name, 1 skipped"#]].assert_eq(&intake.take(&records).await);
+        let cut = intake.read(
             Box::new(|sink| {
                 sink.record(1, priced("MILK", "8").into());
                 Err(ImportWarning::new(2, "the file ends early"))
@@ -90,14 +90,14 @@ fn a_bad_value_costs_only_itself_and_a_truncated_file_changes_nothing() {
             false,
         );
         assert_eq!(cut.await, "failed: line 2: the file ends early");
-        assert_eq!(office.catalogue().await, "milk 80.00 10% [11], tea 5.00 10% [11]");
+        assert_eq!(intake.catalogue().await, "milk 80.00 10% [11], tea 5.00 10% [11]");
     });
 }
 
 #[test]
 fn goods_are_not_sold_until_a_later_file_brings_their_price() {
-    with_office(async |office| {
-        office.take(&[ImportRecord::Group { id: "7".into(), name: "Clothes".into() }]).await;
+    with_intake(async |intake| {
+        intake.take(&[ImportRecord::Group { id: "7".into(), name: "Clothes".into() }]).await;
         let product = |code: &str| {
             let name = Some(code.to_lowercase());
             let vat = Some(VatRate::percent(10));
@@ -105,8 +105,8 @@ fn goods_are_not_sold_until_a_later_file_brings_their_price() {
             ImportRecord::from(ItemChange { name, vat, group_id, ..ItemChange::of(code) })
         };
         let goods = [product("CAP"), barcode("CAP", "11"), product("HAT"), barcode("HAT", "12")];
-        assert_eq!(office.take(&goods).await, "items: 2 waiting for a price or name");
-        assert_eq!(office.catalogue().await, "");
+        assert_eq!(intake.take(&goods).await, "items: 2 waiting for a price or name");
+        assert_eq!(intake.catalogue().await, "");
         let long_code = format!("HAT#{}", "1".repeat(70));
         let red =
             ItemChange { variant_of: Some("HAT".into()), price_excludes_vat: true, ..priced(&long_code, "10.05") };
@@ -114,154 +114,154 @@ fn goods_are_not_sold_until_a_later_file_brings_their_price() {
         expect![[r#"
             line 2: variants without a barcode (1) get their product's: a till asks which is meant
             items: 2 new"#]]
-        .assert_eq(&office.take(&[priced("CAP", "7").into(), red.into()]).await);
+        .assert_eq(&intake.take(&[priced("CAP", "7").into(), red.into()]).await);
         let dated_prices = vec![PriceChange::Delete { from: None, until: None }];
-        office.take(&[ItemChange { dated_prices, ..ItemChange::of("CAP") }.into()]).await;
-        assert_eq!(office.catalogue().await, "red hat 11.06 10% [12]");
-        office.take(&[priced("CAP", "7").into()]).await;
-        office.take(&goods[2..]).await;
-        assert_eq!(office.catalogue().await, "cap 7.00 10% [11], red hat 11.06 10% [12]");
-        assert!(office.items().await.iter().all(|item| item.group.as_deref() == Some("Clothes")));
+        intake.take(&[ItemChange { dated_prices, ..ItemChange::of("CAP") }.into()]).await;
+        assert_eq!(intake.catalogue().await, "red hat 11.06 10% [12]");
+        intake.take(&[priced("CAP", "7").into()]).await;
+        intake.take(&goods[2..]).await;
+        assert_eq!(intake.catalogue().await, "cap 7.00 10% [11], red hat 11.06 10% [12]");
+        assert!(intake.items().await.iter().all(|item| item.group.as_deref() == Some("Clothes")));
         let gone =
             [ImportRecord::RemoveItem { code: "CAP".into() }, ImportRecord::RemoveVariants { prefix: "HAT#".into() }];
-        assert_eq!(office.take(&gone).await, "items: 2 removed");
-        office.take(&[priced("CAP", "8").into()]).await;
-        assert_eq!(office.catalogue().await, "", "a price alone does not bring a removed item back");
+        assert_eq!(intake.take(&gone).await, "items: 2 removed");
+        intake.take(&[priced("CAP", "8").into()]).await;
+        assert_eq!(intake.catalogue().await, "", "a price alone does not bring a removed item back");
     });
 }
 
 #[test]
 fn a_guessed_rate_is_only_for_new_items() {
-    with_office(async |office| {
+    with_intake(async |intake| {
         for rate in [10, 0] {
             let guessed_vat = Some(VatRate::percent(rate));
-            office.take(&[ItemChange { name: Some("cap".into()), guessed_vat, ..priced("CAP", "7") }.into()]).await;
-            assert_eq!(office.catalogue().await, "cap 7.00 10% []");
+            intake.take(&[ItemChange { name: Some("cap".into()), guessed_vat, ..priced("CAP", "7") }.into()]).await;
+            assert_eq!(intake.catalogue().await, "cap 7.00 10% []");
         }
     });
 }
 
 #[test]
 fn a_net_price_is_never_sold_with_a_guessed_rate() {
-    with_office(async |office| {
+    with_intake(async |intake| {
         let offer = [ItemChange { name: Some("cap".into()), price_excludes_vat: true, ..priced("CAP", "10") }.into()];
         for (default_vat, on_sale) in [(None, ""), (None, ""), (Some(VatRate::percent(20)), "cap 12.00 20% []")] {
-            office.default_vat = default_vat;
-            office.take(&offer).await;
-            assert_eq!(office.catalogue().await, on_sale);
+            intake.default_vat = default_vat;
+            intake.take(&offer).await;
+            assert_eq!(intake.catalogue().await, on_sale);
         }
     });
 }
 
 #[test]
 fn a_net_price_gets_the_rate_that_its_class_has_today() {
-    with_office(async |office| {
+    with_intake(async |intake| {
         let put_rate = async |rate: &str| {
             let classes =
                 serde_json::json!([{ "id": "all", "name": "All", "taxes": [{ "name": "VAT", "rate": rate }] }]);
             let rules: TaxRules = serde_json::from_value(serde_json::json!({ "classes": classes })).unwrap();
-            let transaction = office.node.database().begin().await.unwrap();
+            let transaction = intake.node.database().begin().await.unwrap();
             link::datasets::put(&transaction, TILL_SETTINGS, vec![("tax".to_owned(), to_body(&rules))]).await.unwrap();
             transaction.commit().await.unwrap();
         };
         put_rate("22").await;
-        office.take(&[item("CAP", "7", &[])]).await;
+        intake.take(&[item("CAP", "7", &[])]).await;
         put_rate("25").await;
-        office.take(&[ItemChange { price_excludes_vat: true, ..priced("CAP", "100") }.into()]).await;
-        assert_eq!(office.items().await[0].price.to_string(), "125.00");
+        intake.take(&[ItemChange { price_excludes_vat: true, ..priced("CAP", "100") }.into()]).await;
+        assert_eq!(intake.items().await[0].price.to_string(), "125.00");
     });
 }
 
 #[test]
 fn a_tare_is_converted_to_the_unit_that_its_item_already_has() {
-    with_office(async |office| {
+    with_intake(async |intake| {
         for (unit, amount, stated_unit, expected) in [
             (Unit::Pound, "1", Some(Unit::Ounce), "0.063"),
             (Unit::Gram, "20", Some(Unit::Gram), "20"),
             (Unit::Gram, "5", None, "5"),
         ] {
-            office
+            intake
                 .take(&[ItemChange { name: Some("nuts".into()), unit: Some(unit), ..priced("NUTS", "7") }.into()])
                 .await;
             let tare = ItemChange { tare: amount.parse().ok(), tare_unit: stated_unit, ..ItemChange::of("NUTS") };
-            office.take(&[tare.into()]).await;
-            assert_eq!(office.items().await[0].tare, Some(expected.parse().unwrap()));
+            intake.take(&[tare.into()]).await;
+            assert_eq!(intake.items().await[0].tare, Some(expected.parse().unwrap()));
         }
     });
 }
 
 #[test]
 fn removals_spare_what_later_records_give() {
-    with_office(async |office| {
-        office.take(&[item("A", "1", &["11", "12"]), item("B", "2", &["21"]), item("C", "3", &["31"])]).await;
+    with_intake(async |intake| {
+        intake.take(&[item("A", "1", &["11", "12"]), item("B", "2", &["21"]), item("C", "3", &["31"])]).await;
         let moved = [ImportRecord::RemoveBarcode { barcode: "11".into() }, barcode("B", "11")];
-        assert_eq!(office.take(&moved).await, "items: 2 changed");
-        assert_eq!(office.catalogue().await, "a 1.00 22% [12], b 2.00 22% [21 11], c 3.00 22% [31]");
+        assert_eq!(intake.take(&moved).await, "items: 2 changed");
+        assert_eq!(intake.catalogue().await, "a 1.00 22% [12], b 2.00 22% [21 11], c 3.00 22% [31]");
         let [items, barcodes] = [ImportRecord::ReplaceItems, ImportRecord::ReplaceBarcodes];
         expect![[r#"
             line 3: item D: the price is zero; it waits for a price
             line 0: the file removes all items and brings none to sell; they are kept
             line 0: the file removes all barcodes and brings none to sell; they are kept
             items: 1 waiting for a price or name"#]]
-        .assert_eq(&office.take(&[items.clone(), barcodes.clone(), item("D", "0", &[])]).await);
+        .assert_eq(&intake.take(&[items.clone(), barcodes.clone(), item("D", "0", &[])]).await);
         let all = [priced("C", "4").into(), items, barcodes, ItemChange::of("A").into(), barcode("B", "21")];
-        assert_eq!(office.take(&all).await, "items: 2 changed, 1 removed");
-        assert_eq!(office.catalogue().await, "a 1.00 22% [], b 2.00 22% [21]");
+        assert_eq!(intake.take(&all).await, "items: 2 changed, 1 removed");
+        assert_eq!(intake.catalogue().await, "a 1.00 22% [], b 2.00 22% [21]");
     });
 }
 
 #[test]
 fn replacing_a_large_catalogue_publishes_only_the_difference() {
-    with_office(async |office| {
+    with_intake(async |intake| {
         let all = |first: u32| {
             let codes = || (first..first + 2_100).map(|number| format!("G{number}"));
             let records = codes().map(|code| item(&code, "1", &[])).chain(codes().map(|code| barcode(&code, &code)));
             super::file(&[ImportRecord::ReplaceItems].into_iter().chain(records).collect::<Vec<_>>())
         };
-        assert_eq!(office.read(all(0), false).await, "items: 2100 new");
-        assert_eq!(office.read(all(1), false).await, "items: 1 new, 2099 unchanged, 1 removed");
-        assert_eq!(link::datasets::version(&office.node.database().reader, "items").await.unwrap(), 2_102);
-        assert!(office.catalogue().await.starts_with("g1 1.00 22% [G1], "));
+        assert_eq!(intake.read(all(0), false).await, "items: 2100 new");
+        assert_eq!(intake.read(all(1), false).await, "items: 1 new, 2099 unchanged, 1 removed");
+        assert_eq!(link::datasets::version(&intake.node.database().reader, "items").await.unwrap(), 2_102);
+        assert!(intake.catalogue().await.starts_with("g1 1.00 22% [G1], "));
     });
 }
 
 #[test]
 fn the_commonest_rate_counts_the_whole_file_and_the_items_that_wait() {
-    with_office(async |office| {
-        office.default_vat = None;
+    with_intake(async |intake| {
+        intake.default_vat = None;
         let named =
             |code: &str, vat| ItemChange { name: Some(code.to_lowercase()), vat, ..ItemChange::of(code) }.into();
-        office.take(&[priced("EARLY", "1").into()]).await;
+        intake.take(&[priced("EARLY", "1").into()]).await;
         let rate = Some(VatRate::percent(20));
-        office.take(&[item("FIRST", "1", &[]), named("EARLY", None), named("X", rate), named("Y", rate)]).await;
-        assert_eq!(office.catalogue().await, "early 1.00 20% [], first 1.00 20% []");
+        intake.take(&[item("FIRST", "1", &[]), named("EARLY", None), named("X", rate), named("Y", rate)]).await;
+        assert_eq!(intake.catalogue().await, "early 1.00 20% [], first 1.00 20% []");
 
         let removals = ["EARLY", "FIRST"].map(|code| ImportRecord::RemoveItem { code: code.into() });
-        office.take(&removals).await;
-        office.take(&[item("LATER", "1", &[])]).await;
-        assert_eq!(office.catalogue().await, "later 1.00 20% []");
+        intake.take(&removals).await;
+        intake.take(&[item("LATER", "1", &[])]).await;
+        assert_eq!(intake.catalogue().await, "later 1.00 20% []");
     });
 }
 
 #[test]
 fn a_barcode_of_a_product_that_no_variant_takes_is_named() {
-    with_office(async |office| {
+    with_intake(async |intake| {
         let product = ItemChange { name: Some("hat".into()), add_barcodes: vec!["11".into()], ..ItemChange::of("HAT") };
-        office.take(&[product.into()]).await;
+        intake.take(&[product.into()]).await;
         let red =
             ItemChange { variant_of: Some("HAT".into()), add_barcodes: vec!["12".into()], ..priced("HAT#1", "5") };
         let records = [red.into()];
         expect![[r#"
             line 0: item HAT: its barcode 11 is not on sale, because only its variants have prices, and they have other barcodes
             items: 1 new"#]]
-        .assert_eq(&office.take(&records).await);
-        assert_eq!(office.take(&records).await, "items: 1 unchanged");
+        .assert_eq(&intake.take(&records).await);
+        assert_eq!(intake.take(&records).await, "items: 1 unchanged");
     });
 }
 
 #[test]
 fn packs_are_changed_and_removed_like_other_barcodes() {
-    with_office(async |office| {
+    with_intake(async |intake| {
         let pack = |text: &str| ItemChange { add_packs: vec![text.parse().unwrap()], ..ItemChange::of("A") }.into();
         let remove = |text: &str| ImportRecord::RemoveBarcode { barcode: text.into() };
         for (records, expected) in [
@@ -272,8 +272,8 @@ fn packs_are_changed_and_removed_like_other_barcodes() {
             (vec![ImportRecord::ReplaceBarcodes, pack("16 x 4")], "16 x 4"),
             (vec![item("A", "1", &[])], ""),
         ] {
-            office.take(&records).await;
-            let Item { mut barcodes, pack_barcodes, .. } = office.items().await.remove(0);
+            intake.take(&records).await;
+            let Item { mut barcodes, pack_barcodes, .. } = intake.items().await.remove(0);
             barcodes.extend(pack_barcodes.into_iter().map(String::from));
             assert_eq!(barcodes.join(", "), expected);
         }
@@ -282,7 +282,7 @@ fn packs_are_changed_and_removed_like_other_barcodes() {
 
 #[test]
 fn the_barcode_of_weighed_goods_gives_a_plu_and_a_rule_for_their_labels() {
-    with_office(async |office| {
+    with_intake(async |intake| {
         let weighed = |code: &str, barcode: &str, plu| {
             let name = Some(code.to_lowercase());
             let add_barcodes = vec![barcode.to_owned()];
@@ -293,8 +293,8 @@ fn the_barcode_of_weighed_goods_gives_a_plu_and_a_rule_for_their_labels() {
             line 1: item B has the PLU 45 too; both keep it
             line 1: no barcode rule reads the scale labels that begin with 27: adding one for labels with the weight in grams
             items: 3 new"#]]
-        .assert_eq(&office.take(&records).await);
-        assert_eq!(Vec::from_iter(office.items().await.iter().map(|item| item.plu)), [Some(45), Some(45), None]);
-        assert_eq!(office.take(&records).await, "items: 3 unchanged");
+        .assert_eq(&intake.take(&records).await);
+        assert_eq!(Vec::from_iter(intake.items().await.iter().map(|item| item.plu)), [Some(45), Some(45), None]);
+        assert_eq!(intake.take(&records).await, "items: 3 unchanged");
     });
 }

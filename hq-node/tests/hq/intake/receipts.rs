@@ -10,7 +10,7 @@ use sea_orm::ConnectionTrait;
 use uuid::Uuid;
 use web::report::ReportArguments;
 
-use super::with_office;
+use super::with_intake;
 
 /// All have the number 1, as on tills that start again every shift.
 fn receipt(id: u128, workstation: &str, total: &str, change: impl FnOnce(&mut ForeignReceipt)) -> ImportRecord {
@@ -23,10 +23,10 @@ fn receipt(id: u128, workstation: &str, total: &str, change: impl FnOnce(&mut Fo
 
 #[test]
 fn foreign_receipts_are_booked_once_and_apart_from_our_tills() {
-    with_office(async |office| {
+    with_intake(async |intake| {
         let own = "INSERT INTO till_state (store, till, last_sequence, last_receipt_ms, last_total, shift, shift_open) \
                    VALUES ('S1', 1, 0, 0, 0, 1, TRUE)";
-        let database = office.node.database();
+        let database = intake.node.database();
         database.writer.execute_unprepared(own).await.unwrap();
         let records = [
             receipt(1, "1", "10", |_| ()),
@@ -44,9 +44,9 @@ fn foreign_receipts_are_booked_once_and_apart_from_our_tills() {
             line 7: the receipt was skipped: a text has a null character, or a code has more than 512 bytes
             line 8: the receipt was skipped: till 1 of S1 is ours, and sends its receipts itself
             receipts: 3 new, 1 unchanged, 4 skipped"#]]
-        .assert_eq(&office.take(&records).await);
+        .assert_eq(&intake.take(&records).await);
         assert_eq!(
-            office.take(&[records[0].clone(), receipt(6, "01", "5", |_| ())]).await,
+            intake.take(&[records[0].clone(), receipt(6, "01", "5", |_| ())]).await,
             "receipts: 1 new, 1 unchanged"
         );
         let arguments = ReportArguments { by: Some("till".into()), ..ReportArguments::default() };

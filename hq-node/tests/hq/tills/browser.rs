@@ -1,8 +1,7 @@
 //! Forms read from a page and sent back with all their fields, as a browser does.
 
 use reqwest::StatusCode;
-
-use super::Office;
+use sandbox::office::Office;
 
 /// A page and the edit form on it.
 pub(super) struct OpenForm {

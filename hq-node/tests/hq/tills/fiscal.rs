@@ -3,10 +3,11 @@
 use db::changes;
 use messages::v1::catalogue::OPERATORS;
 use reqwest::Method;
+use sandbox::office::Office;
 use serde_json::{Value, json};
 
 use super::browser::OpenForm;
-use super::{Office, command};
+use super::command;
 
 const TAX_NUMBER: &str = "500100732259";
 

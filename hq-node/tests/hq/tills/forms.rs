@@ -6,11 +6,12 @@ use domain::ids::OperatorNumber;
 use messages::v1::catalogue::OperatorRole;
 use reqwest::Method;
 use runtime::supervisor::SupervisorOrder;
+use sandbox::office::Office;
 use serde_json::{Value, json};
 use web::address::escaped;
 
 use super::browser::OpenForm;
-use super::{Office, command};
+use super::command;
 
 const CHEESE: &str = "/api/v1/items/1";
 const CHEESE_FORM: &str = "/catalogue/edit?code=1";

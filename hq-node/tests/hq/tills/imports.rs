@@ -1,10 +1,11 @@
 //! Preview, apply, undo and export through the page, the REST API and commands.
 
 use reqwest::{Method, StatusCode};
+use sandbox::office::Office;
 use serde_json::{Value, json};
 use web::rights::Role;
 
-use super::{Office, command};
+use super::command;
 
 const GOODS: &str = "code,name,price,vat,barcodes\nA,<b>Ale</b>,99.00,22,4600000000015\n";
 

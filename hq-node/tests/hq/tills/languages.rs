@@ -1,27 +1,17 @@
 //! Pages explain wrong input in Russian and Ukrainian; the REST API answers in English whatever the client asks for.
 
-use reqwest::header::{ACCEPT_LANGUAGE, CONTENT_TYPE, COOKIE, ORIGIN, SET_COOKIE};
+use reqwest::header::{ACCEPT_LANGUAGE, HeaderMap, HeaderValue};
 use reqwest::{Method, RequestBuilder, StatusCode};
-use web::rights::Role;
-
-use super::{Office, encoded};
-
-/// Makes the requests of a person who has signed in. A token would be answered in English.
-async fn signed_in(office: &Office, role: Role) -> impl Fn(Method, &str) -> RequestBuilder + use<> {
-    access::sign_in::put(office.node.database(), "person", role, "a-long-password").await.unwrap();
-    let browser = office.browser.clone();
-    let at = office.node.pages_url();
-    let ask = move |method, path: &str| browser.request(method, format!("{at}{path}")).header(ORIGIN, &at);
-    let form = ask(Method::POST, "/sign-in").header(CONTENT_TYPE, "application/x-www-form-urlencoded");
-    let answer = form.body("name=person&password=a-long-password").send().await.unwrap();
-    let session = answer.headers()[SET_COOKIE].to_str().unwrap().split(';').next().unwrap().to_owned();
-    move |method, path| ask(method, path).header(COOKIE, &session)
-}
+use sandbox::office::Office;
+use web::rights::{Role, StoreScope};
 
 /// Send the request in Russian and in Ukrainian, and look for the sentence in each answer.
+/// It must be a person's request, because a token would be answered in English.
 async fn answers(request: RequestBuilder, status: StatusCode, sentences: [&str; 2]) {
     for (language, sentence) in ["ru", "uk"].into_iter().zip(sentences) {
-        let answer = request.try_clone().unwrap().header(ACCEPT_LANGUAGE, language).send().await.unwrap();
+        // Unlike `header`, `headers` replaces the visitor's own language.
+        let headers = HeaderMap::from_iter([(ACCEPT_LANGUAGE, HeaderValue::from_static(language))]);
+        let answer = request.try_clone().unwrap().headers(headers).send().await.unwrap();
         let answered = answer.status();
         let text = answer.text().await.unwrap();
         assert!(answered == status && text.contains(sentence), "{sentence}: {answered} {text}");
@@ -31,11 +21,9 @@ async fn answers(request: RequestBuilder, status: StatusCode, sentences: [&str; 
 #[actix_web::test]
 async fn wrong_forms() {
     let office = Office::open().await;
-    let ask = signed_in(&office, Role::HqAdmin).await;
+    let person = office.new_visitor("person", Role::HqAdmin, &StoreScope::default()).await;
     let refused = async |path: &str, fields: &[(&str, &str)], sentences: [&str; 2]| {
-        let request = ask(Method::POST, path).body(encoded(fields));
-        let request = request.header(CONTENT_TYPE, "application/x-www-form-urlencoded");
-        answers(request, StatusCode::UNPROCESSABLE_ENTITY, sentences).await;
+        answers(person.form(path, fields), StatusCode::UNPROCESSABLE_ENTITY, sentences).await;
     };
     for (wrong, sentences) in [
         (("price", "-1"), ["Цена: нужно значение от 0", "Ціна: потрібне значення від 0"]),
@@ -70,22 +58,22 @@ async fn wrong_forms() {
 #[actix_web::test]
 async fn wrong_files() {
     let office = Office::open().await;
-    let ask = signed_in(&office, Role::HqAdmin).await;
-    let upload = |path: &str, file: &'static str| ask(Method::POST, path).body(file);
+    let person = office.new_visitor("person", Role::HqAdmin, &StoreScope::default()).await;
+    let upload = |path: &str, file: &'static str| person.ask(Method::POST, path).body(file);
     let no_column = ["items.csv:1 code: такой столбец не найден", "items.csv:1 code: такий стовпець не знайдено"];
     answers(upload("/catalogue/import", "price,vat\n"), StatusCode::UNPROCESSABLE_ENTITY, no_column).await;
 
     let by_api = upload("/api/v1/items/import", "code,name,price,vat\nA,,1,22\n");
     answers(by_api, StatusCode::UNPROCESSABLE_ENTITY, [r#""bad":["items.csv:2 name: it is empty"]"#; 2]).await;
     let bad_row = ["items.csv:2 name: поле пустое", "items.csv:2 name: поле порожнє"];
-    answers(ask(Method::GET, "/catalogue/import"), StatusCode::OK, bad_row).await;
+    answers(person.ask(Method::GET, "/catalogue/import"), StatusCode::OK, bad_row).await;
     office.node.shutdown().await;
 }
 
 #[actix_web::test]
 async fn wrong_addresses_and_missing_rights() {
     let office = Office::open().await;
-    let ask = signed_in(&office, Role::HqAnalyst).await;
+    let person = office.new_visitor("person", Role::HqAnalyst, &StoreScope::default()).await;
     for (path, status, sentences) in [
         ("/sales?from=x", StatusCode::BAD_REQUEST, ["не дата: укажите", "не дата: вкажіть"]),
         ("/sales?by=x", StatusCode::BAD_REQUEST, ["«x» не подходит", "«x» не підходить"]),
@@ -94,7 +82,7 @@ async fn wrong_addresses_and_missing_rights() {
         ("/catalogue/edit", StatusCode::FORBIDDEN, ["«изменение каталога»", "«зміна каталогу»"]),
         ("/api/v1/operators", StatusCode::FORBIDDEN, [r#"the right \"change people\" is missing"#; 2]),
     ] {
-        answers(ask(Method::GET, path), status, sentences).await;
+        answers(person.ask(Method::GET, path), status, sentences).await;
     }
     office.node.shutdown().await;
 }

@@ -1,9 +1,9 @@
 //! Loyalty and label scales are edited part by part.
 
 use reqwest::Method;
+use sandbox::office::Office;
 use serde_json::{Value, json};
 
-use super::Office;
 use super::browser::OpenForm;
 
 const REFERENCE: &str = include_str!("../../../../docs/reference/till-settings.md");

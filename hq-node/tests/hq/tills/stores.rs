@@ -7,30 +7,19 @@ use domain::money::Money;
 use expect_test::expect;
 use messages::v1::document::{Document, ShiftOpened};
 use migrations::shared::incident;
-use reqwest::header::{CONTENT_TYPE, COOKIE, ORIGIN, SET_COOKIE};
 use reqwest::{Method, RequestBuilder};
 use runtime::clock::Clock;
+use sandbox::office::{Office, api_client};
 use sea_orm::{EntityTrait, IntoActiveModel};
 use serde_json::{Value, json};
+use web::authentication::ApiClient;
 use web::rights::{Role, StoreScope};
 
-use super::{NORTH_TOKEN, Office, command, encoded};
+use super::command;
 use crate::hq::pages::{apply, sell};
 
-const FORM: &str = "application/x-www-form-urlencoded";
-
-/// Makes the requests of North's administrator, who has signed in.
-async fn of_north(office: &Office) -> impl Fn(Method, &str) -> RequestBuilder + use<> {
-    let database = office.node.database();
-    let north = StoreScope(vec![StoreId::new("North").unwrap()]);
-    access::sign_in::put_for(database, "nina", Role::StoreAdmin, &north, "a-long-password").await.unwrap();
-    let browser = office.browser.clone();
-    let at = office.node.pages_url();
-    let ask = move |method, path: &str| browser.request(method, format!("{at}{path}")).header(ORIGIN, &at);
-    let form = ask(Method::POST, "/sign-in").header(CONTENT_TYPE, FORM).body("name=nina&password=a-long-password");
-    let answer = form.send().await.unwrap();
-    let session = answer.headers()[SET_COOKIE].to_str().unwrap().split(';').next().unwrap().to_owned();
-    move |method, path| ask(method, path).header(COOKIE, &session)
+fn north() -> StoreScope {
+    StoreScope(vec![StoreId::new("North").unwrap()])
 }
 
 async fn answer(request: RequestBuilder) -> (u16, String) {
@@ -69,12 +58,14 @@ async fn trade(office: &Office, code: &str, price: &str) {
 
 #[actix_web::test]
 async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
-    let office = Office::open().await;
+    let of_north = ApiClient { stores: north(), ..api_client("north", Role::HqAdmin) };
+    let folder = tempfile::tempdir().unwrap();
+    let office = Office::open_with(folder, Clock::system(), |settings| settings.machines.push(of_north)).await;
     let mut open = String::new();
     for route in office.node.site().routes().iter().filter(|route| route.right.is_some()) {
         let path: Vec<&str> = route.path.split('/').map(|part| if part.contains('{') { "x" } else { part }).collect();
-        let request = office.browser.request(route.method.parse().unwrap(), office.node.pages_url() + &path.join("/"));
-        let answer = request.bearer_auth(NORTH_TOKEN).send().await.unwrap();
+        let request = office.ask_as("north", route.method.parse().unwrap(), &path.join("/"));
+        let answer = request.send().await.unwrap();
         if answer.status() == 403 {
             assert!(answer.text().await.unwrap().contains("OS-1006"), "{}", route.path);
         } else {
@@ -289,7 +280,7 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         GET /interface
     "#]]
     .assert_eq(&open);
-    let (_, page) = answer(office.browser.get(office.node.pages_url() + "/catalogue").bearer_auth(NORTH_TOKEN)).await;
+    let (_, page) = office.page("north", "/catalogue").await;
     let links = ["/sales", "/accounts", "/ops", "/catalogue/edit"].map(|path| page.contains(&format!("\"{path}\"")));
     assert_eq!(links, [true, false, false, false]);
     office.node.shutdown().await;
@@ -300,18 +291,18 @@ async fn pages_feeds_exports_and_rest_show_only_the_visitors_stores() {
     let office = Office::open().await;
     trade(&office, "North", "111.11").await;
     trade(&office, "South", "777.77").await;
-    let ask = of_north(&office).await;
+    let nina = office.new_visitor("nina", Role::StoreAdmin, &north()).await;
     // A store administrator who is not bound has the whole chain.
     feed_until(office.ask_as(Role::StoreAdmin, Method::GET, "/live/overview"), "888.88").await;
     let is_private = |text: &str| ["South", "777.77", "888.88"].iter().all(|other| !text.contains(other));
     for path in ["/live/overview", "/live/stores"] {
-        let events = feed_until(ask(Method::GET, path), "111.11").await;
+        let events = feed_until(nina.ask(Method::GET, path), "111.11").await;
         assert!(is_private(&events), "{path}: {events}");
     }
     let pages = "/ /stores /incidents /sales /sales/export?by=store /api/v1/reports/shifts /tills/settings \
         /tills/settings/cash /api/v1/till-settings";
     for path in pages.split(' ') {
-        let (_, text) = answer(ask(Method::GET, path)).await;
+        let (_, text) = answer(nina.ask(Method::GET, path)).await;
         assert!(text.contains("North") && is_private(&text), "{path}: {text}");
         assert!(!is_private(&office.get(path).await.1), "{path}");
     }
@@ -324,14 +315,14 @@ async fn pages_feeds_exports_and_rest_show_only_the_visitors_stores() {
         for by in report.by.iter().chain(&[""]) {
             for address in ["/reports/*?", "/reports/*/export?format=csv&", "/api/v1/reports/*?"] {
                 let path = format!("{}by={by}", address.replace('*', report.name));
-                let (status, text) = answer(ask(Method::GET, &path)).await;
+                let (status, text) = answer(nina.ask(Method::GET, &path)).await;
                 assert!(status == 200 && is_private(&text), "{path}: {text}");
                 closed.push(path + "&store=South");
             }
         }
     }
     for path in closed.iter().map(String::as_str).chain(["/sales?store=South", "/sales/export?store=%25"]) {
-        let (status, text) = answer(ask(Method::GET, path)).await;
+        let (status, text) = answer(nina.ask(Method::GET, path)).await;
         assert!(status == 403 && !text.contains("777.77"), "{path}: {text}");
     }
     office.node.shutdown().await;
@@ -340,14 +331,14 @@ async fn pages_feeds_exports_and_rest_show_only_the_visitors_stores() {
 #[actix_web::test]
 async fn nobody_gives_a_cashier_more_stores_than_they_have() {
     let office = Office::open().await;
-    let ask = of_north(&office).await;
+    let nina = office.new_visitor("nina", Role::StoreAdmin, &north()).await;
     let person =
         |name: &str, stores: &Value| json!({"name": name, "role": "store_admin", "pin": "2468", "stores": stores});
     let post = async |fields: &[(&str, &str)]| {
         let fields = [fields, &[("name", "Own"), ("role", "store_admin"), ("pin", "1357")]].concat();
-        answer(ask(Method::POST, "/tills/people/person").header(CONTENT_TYPE, FORM).body(encoded(&fields))).await
+        answer(nina.form("/tills/people/person", &fields)).await
     };
-    assert_eq!(answer(ask(Method::PUT, "/api/v1/operators/8").json(&person("Own", &json!(null)))).await.0, 200);
+    assert_eq!(answer(nina.ask(Method::PUT, "/api/v1/operators/8").json(&person("Own", &json!(null)))).await.0, 200);
     assert_eq!(post(&[("is_new", "true"), ("number", "9")]).await.0, 303);
     assert_eq!(post(&[("number", "9"), ("stores", "South")]).await.0, 403);
 
@@ -355,12 +346,12 @@ async fn nobody_gives_a_cashier_more_stores_than_they_have() {
         let path = format!("/api/v1/operators/{number}");
         assert_eq!(office.json(Method::PUT, &path, person("Stranger", &stores)).await.0, 200);
         for request in [
-            ask(Method::PUT, "/api/v1/operators/7").json(&person("New", &stores)),
-            ask(Method::PUT, "/api/v1/operators/8").json(&person("Own", &stores)),
-            ask(Method::PUT, &path).json(&person("Own", &json!(["North"]))),
-            ask(Method::GET, &path),
-            ask(Method::DELETE, &path),
-            ask(Method::GET, &format!("/tills/people/person?number={number}")),
+            nina.ask(Method::PUT, "/api/v1/operators/7").json(&person("New", &stores)),
+            nina.ask(Method::PUT, "/api/v1/operators/8").json(&person("Own", &stores)),
+            nina.ask(Method::PUT, &path).json(&person("Own", &json!(["North"]))),
+            nina.ask(Method::GET, &path),
+            nina.ask(Method::DELETE, &path),
+            nina.ask(Method::GET, &format!("/tills/people/person?number={number}")),
         ] {
             assert_eq!(answer(request).await.0, 403, "{stores}");
         }
@@ -369,10 +360,10 @@ async fn nobody_gives_a_cashier_more_stores_than_they_have() {
             assert!(status == expected && !page.contains("Stranger"), "{status} {page}");
         }
     }
-    let listed: Value = ask(Method::GET, "/api/v1/operators").send().await.unwrap().json().await.unwrap();
+    let listed: Value = nina.ask(Method::GET, "/api/v1/operators").send().await.unwrap().json().await.unwrap();
     let own = |n| json!({"number": n, "name": "Own", "role": "store_admin", "has_card": false, "stores": ["North"]});
     assert_eq!(listed["operators"], json!([own("8"), own("9")]));
-    assert!(!answer(ask(Method::GET, "/tills/people")).await.1.contains("Stranger"));
+    assert!(!answer(nina.ask(Method::GET, "/tills/people")).await.1.contains("Stranger"));
     office.node.shutdown().await;
 }
 

@@ -1,9 +1,9 @@
 //! Tax classes on the item's page, in the API and under the form of the till settings.
 
 use reqwest::Method;
+use sandbox::office::Office;
 use serde_json::{Value, json};
 
-use super::Office;
 use super::browser::OpenForm;
 
 const RULES: &str = "/api/v1/till-settings/tax";

@@ -2,8 +2,8 @@
 
 use reqwest::Method;
 use sandbox::browser::Browser;
+use sandbox::cluster::HqCluster;
 use sandbox::management::{shows, store};
-use sandbox::office::Office;
 use sandbox::visitor::Visitor;
 use sandbox::{in_system, until};
 use serde_json::json;
@@ -76,7 +76,7 @@ fn a_browser_comes_back_signed_in_from_another_site() {
 #[ignore = "needs PostgreSQL, nats-server and OIDC_PROVIDER"]
 fn any_process_finishes_a_sign_in_and_no_two_use_one_refresh_token() {
     in_system(async {
-        let mut office = Office::open().await;
+        let mut office = HqCluster::open().await;
         let mut sites = Vec::new();
         for (name, roles) in [("first", "root,web"), ("second", "web")] {
             office.start(name, roles).await;
