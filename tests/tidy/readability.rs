@@ -1,9 +1,9 @@
-//! Rules that keep code easy to read: one `let` for each value, and names that mean one thing.
+//! Rules that keep code easy to read: one `let` for each value, names that mean one thing, and shared fixtures.
 
 use std::collections::BTreeMap;
 
-use super::none;
 use super::source::sources;
+use super::{has_word, lines, none};
 
 /// Splits code that follows an opening bracket at the bracket that closes it. Returns whether a comma stood directly
 /// between the two, and the code after them.
@@ -64,4 +64,29 @@ fn types_that_leave_their_file_have_different_names() {
     assert!(files_by_name["Model"].len() > 1, "declarations are recognised");
     files_by_name.retain(|name, files| files.len() > 1 && !SHARED.contains(name));
     none(files_by_name.iter().map(|(name, files)| format!("{}: each has a type {name}; rename one", files.join(", "))));
+}
+
+#[test]
+fn there_is_one_office_one_shop_and_one_chain() {
+    const HOMES: &[(&str, &str)] = &[
+        ("struct Office", "tests/sandbox/src/office.rs"),
+        ("struct Shop", "tests/sandbox/src/shop.rs"),
+        ("struct Chain", "store-node/demo/src/chain.rs"),
+    ];
+    none(HOMES.iter().flat_map(|&(declaration, home)| {
+        let rule = format!("repeats a fixture; use the one in {home}, or name this after what it really is");
+        lines(|source| source.path != home, |line| has_word(&line.code, declaration), &rule)
+    }));
+}
+
+#[test]
+fn tests_have_one_receipt_builder() {
+    // The fuzzer compiles the second file too, and does without the harness and its HTTP client.
+    const BUILDERS: &[&str] = &["tests/harness/src/receipt.rs", "tests/parsers/receipt_templates.rs"];
+    // Only a receipt that is written out in full names these fields: the first in Rust, the second in JSON.
+    none(lines(
+        |source| !BUILDERS.contains(&source.path.as_str()),
+        |line| line.is_test && (line.code.contains("price_version: None") || line.text.contains("\"unit_price\":")),
+        "makes a receipt by hand; begin with `harness::receipt::sale`",
+    ));
 }
