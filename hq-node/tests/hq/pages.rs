@@ -156,15 +156,8 @@ async fn pages_speak_the_language_of_their_visitor() {
     for (language, word) in [("en", "Till settings"), ("ru", "Настройки касс"), ("uk", "Налаштування кас")]
     {
         let cookie = format!("{session}; language={language}");
-        let page = office
-            .ask(Method::GET, "/tills/settings")
-            .header("cookie", &cookie)
-            .send()
-            .await
-            .unwrap()
-            .text()
-            .await
-            .unwrap();
+        let request = office.ask(Method::GET, "/tills/settings").header("cookie", &cookie);
+        let page = request.send().await.unwrap().text().await.unwrap();
         assert!(page.contains(&format!("<html lang=\"{language}\">")) && page.contains(word), "{page}");
     }
     let choose = office.ask(Method::POST, "/language").header("referer", "http://elsewhere.example/stores?x=1");
