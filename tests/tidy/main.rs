@@ -3,6 +3,7 @@
 //! No crate of the product is used here, so that the rules can be checked before anything else compiles.
 
 mod devices;
+mod levels;
 mod links;
 mod manifests;
 mod papers;

@@ -74,7 +74,7 @@ async fn post(office: &Office, path: &str, form: &[(&str, &str)]) -> (StatusCode
     }
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn forged_older_foreign_and_expired_files_are_refused_each_for_its_reason() {
     let office = office_with_key().await;
     let status = command(&office, "status --check").await.unwrap();
@@ -106,7 +106,7 @@ async fn forged_older_foreign_and_expired_files_are_refused_each_for_its_reason(
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn an_administrator_clears_the_banner_and_drops_what_is_dead() {
     let office = office_with_key().await;
     assert!(!get(&office, "/licence").await.contains("OS-60"));

@@ -59,7 +59,7 @@ fn cookie(response: &Response) -> String {
     set.split(';').next().unwrap().to_owned()
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn every_route_has_a_guard_and_a_refusal_names_the_right() {
     let office = Office::open().await;
     let mut open = Vec::new();
@@ -140,7 +140,7 @@ async fn every_route_has_a_guard_and_a_refusal_names_the_right() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn pages_speak_the_language_of_their_visitor() {
     let office = Office::open().await;
     let ask = async |path: &str, header: &str, value: &str| {
@@ -167,7 +167,7 @@ async fn pages_speak_the_language_of_their_visitor() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn people_sign_in_and_out_and_guessing_gets_slow() {
     let office = Office::open().await;
     let right = sign_in(&office, "admin", PASSWORD).await;
@@ -204,7 +204,7 @@ async fn people_sign_in_and_out_and_guessing_gets_slow() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn the_address_after_the_sign_in_stays_here() {
     let office = Office::open().await;
     let refused = office.ask(Method::GET, "/sales?by=store").send().await.unwrap();
@@ -215,7 +215,7 @@ async fn the_address_after_the_sign_in_stays_here() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn items_by_the_interface_and_a_file_with_a_bad_row() {
     let office = Office::open().await;
     let import = async |file: &'static str| {
@@ -270,7 +270,7 @@ async fn items_by_the_interface_and_a_file_with_a_bad_row() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn the_sales_report_in_every_form() {
     let office = Office::open().await;
     sell(&office.node, "S1", MORNING.parse().unwrap(), 1, "10.00").await;
@@ -301,7 +301,7 @@ async fn the_sales_report_in_every_form() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn every_report_is_a_page_and_a_file() {
     let office = Office::open().await;
     sell(&office.node, "S1", MORNING.parse().unwrap(), 1, "10.00").await;
@@ -338,7 +338,7 @@ async fn every_report_is_a_page_and_a_file() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn a_page_stays_fresh() {
     let office = Office::open().await;
     office.node.admit_store(&StoreId::new("S77").unwrap(), "a token of a store").await.unwrap();
@@ -354,7 +354,7 @@ async fn a_page_stays_fresh() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn a_node_without_its_database_is_not_ready() {
     let office = Office::open().await;
     assert_eq!(office.ask(Method::GET, "/health/ready").send().await.unwrap().status(), StatusCode::OK);
@@ -367,7 +367,7 @@ async fn a_node_without_its_database_is_not_ready() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn a_server_that_fails_is_back_at_its_address() {
     let office = Office::open().await;
     let node = office.node.node();
@@ -387,7 +387,7 @@ async fn a_server_that_fails_is_back_at_its_address() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn the_accounts_day_ends_where_the_chain_sells_last() {
     let at = |text: &str| DateTime::parse_from_rfc3339(text).unwrap();
     let folder = tempfile::tempdir().unwrap();
@@ -417,7 +417,7 @@ async fn the_accounts_day_ends_where_the_chain_sells_last() {
     node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn the_first_start_makes_up_a_password_and_the_second_does_not() {
     let folder = tempfile::tempdir().unwrap();
     let mut settings = HqSettings::in_process(folder.path());

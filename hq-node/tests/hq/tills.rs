@@ -23,7 +23,7 @@ use sandbox::office::Office;
 use serde_json::{Value, json};
 use web::rights::Role;
 
-#[actix_web::test]
+#[actix::test]
 async fn settings_by_the_interface() {
     let office = Office::open().await;
     let path = "/api/v1/till-settings/cash";
@@ -53,7 +53,7 @@ async fn settings_by_the_interface() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn every_section_has_a_page_whose_form_can_be_sent() {
     let office = Office::open().await;
     office.node.admit_store(&StoreId::new("S1").unwrap(), "a token of a store").await.unwrap();
@@ -96,7 +96,7 @@ async fn every_section_has_a_page_whose_form_can_be_sent() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn roles_keys_and_templates_by_pages() {
     let office = Office::open().await;
     let reader = &office.node.database().reader;
@@ -165,7 +165,7 @@ async fn roles_keys_and_templates_by_pages() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn people_at_the_tills_by_the_page_and_the_interface() {
     let office = Office::open().await;
     let path = "/tills/people/person";
@@ -216,7 +216,7 @@ async fn people_at_the_tills_by_the_page_and_the_interface() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn an_item_by_hand() {
     let office = Office::open().await;
     let form = |price: &'static str, from: &'static str| {

@@ -71,16 +71,12 @@ pub const FIXTURE: &str = r#"
 {"do":"open_shift","operator":"1","pin":"1111","float":"5000.00"}
 "#;
 
-/// Runs `work` on its own actix system, with [cheap starts](use_cheap_starts). A bench must not use it.
+/// Runs `work` on its own actix system. From then on, the nodes of this process start from prepared databases and hash
+/// passwords cheaply, so a bench must not use it.
 pub fn in_system<T>(work: impl Future<Output = T>) -> T {
-    use_cheap_starts();
-    runtime::system::run(work)
-}
-
-/// Lets the nodes of this process start from prepared databases, and hash passwords cheaply.
-pub fn use_cheap_starts() {
     scratch::use_prepared_files();
     web::password::cheap::use_cheap_hashes();
+    runtime::system::run(work)
 }
 
 pub fn parse(script: &str) -> Vec<ScriptOperation> {

@@ -26,6 +26,8 @@ pub struct Faults {
     pub unanswered_percent: u32,
     /// The server finds this field in no request, as if the tills were of a release without it.
     pub missing_field: Option<&'static str>,
+    /// No request that contains this text arrives.
+    pub lost_with: Option<&'static str>,
 }
 
 /// Clones are the same line.
@@ -64,9 +66,11 @@ struct Spoiled {
 impl RequestHandler for Spoiled {
     fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, mut body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
         let (faults, random) = &mut *self.line.0.lock().expect("no panic");
-        if let Some(field) = faults.missing_field
-            && let Some(at) = body.windows(field.len()).position(|bytes| bytes == field.as_bytes())
-        {
+        let position_of = |text: &str| body.windows(text.len()).position(|bytes| bytes == text.as_bytes());
+        if faults.lost_with.and_then(position_of).is_some() {
+            return Box::pin(std::future::ready(Err("lost".to_owned())));
+        }
+        if let Some(at) = faults.missing_field.and_then(position_of) {
             body[at] = b'_';
         }
         let is_answered = !random.random_ratio(faults.unanswered_percent, 100);

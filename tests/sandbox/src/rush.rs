@@ -106,4 +106,4 @@ pub async fn sell_out(house: &mut House, capacity: u32, faults: Faults, kills: u
 }
 
 pub const BAD_LINE: Faults =
-    Faults { delay: Duration::ZERO, doubled_percent: 5, unanswered_percent: 5, missing_field: None };
+    Faults { delay: Duration::ZERO, doubled_percent: 5, unanswered_percent: 5, missing_field: None, lost_with: None };

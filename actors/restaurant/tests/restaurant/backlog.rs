@@ -1,7 +1,5 @@
 //! A till's backlog reaches the server only in part.
 
-use std::time::Duration;
-
 use domain::ids::TillId;
 use restaurant::command::OrderCommand;
 use sandbox::cafe::*;
@@ -17,14 +15,14 @@ fn a_dish_from_half_a_backlog_is_a_repeat_even_after_the_server_was_killed() {
         cafe.agree().await;
         cafe.link(1, false).await;
         cafe.run(1, add(order, BORSCHT, 1)).await;
-        // These commands put the send two requests behind its dish.
-        for _ in 0..100 {
+        // These commands put the send one request behind its dish.
+        for _ in 0..50 {
             cafe.run(1, OrderCommand::Guests { order, guests: 2 }).await;
         }
         cafe.run(1, OrderCommand::Send { order }).await;
         until("the till prints", async || cafe.paper("kitchen").pop().filter(|copy| copy.is_whole)).await;
 
-        cafe.line.set(Faults { delay: Duration::from_secs(1), ..Faults::default() }, 0);
+        cafe.line.set(Faults { lost_with: Some("Told"), ..Faults::default() }, 0);
         let till = TillId(1);
         cafe.chain.set_till_link(&cafe.store, till, true).await.expect("the till answers");
         cafe.sees(0, "the soup", |view| view.floor.orders[&order].lines().count() == 1).await;

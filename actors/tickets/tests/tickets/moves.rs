@@ -5,7 +5,7 @@ use sandbox::in_system;
 use sandbox::visitor::Visitor;
 use tickets::admission::GateVerdict::{Admitted, Used};
 
-use crate::schedule::{june, post, sessions};
+use crate::tickets::schedule::{june, post, sessions};
 
 const CALENDAR: &str = "/tickets/calendar";
 const ASKS_FIRST: &str = "name=\"ask_first\" value=\"true\"";

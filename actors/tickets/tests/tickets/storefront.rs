@@ -266,7 +266,8 @@ fn the_reader_of_the_ushers_camera_takes_codes_with_a_fixed_mask() {
         let is_dark = |x, y| rows.get(module(y)).and_then(|row| row.get(module(x))) == Some(&true);
         let side = (rows.len() + 2 * MARGIN) * MODULE_PIXELS;
         let pixels = (0..side * side).map(|at| if is_dark(at % side, at / side) { 0 } else { 255 }).collect();
-        let read = rxing::helpers::detect_in_luma(pixels, side as u32, side as u32, Some(rxing::BarcodeFormat::QR_CODE));
+        let read =
+            rxing::helpers::detect_in_luma(pixels, side as u32, side as u32, Some(rxing::BarcodeFormat::QR_CODE));
         assert_eq!(read.unwrap().getText(), code);
     }
 }

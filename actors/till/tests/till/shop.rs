@@ -166,6 +166,7 @@ impl TillRig {
 
     /// Run one life of the node. Afterwards everything in memory is dropped, without a word to the till.
     pub(crate) fn run<T>(&self, story: impl AsyncFnOnce(&Counter) -> T) -> T {
+        db::scratch::use_prepared_files();
         actix_rt::System::new().block_on(async {
             let counter = self.start().await;
             story(&counter).await

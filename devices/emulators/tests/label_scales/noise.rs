@@ -8,8 +8,9 @@ use domain::money::Money;
 use proptest::prelude::Rng;
 use proptest::test_runner::{RngAlgorithm, TestRng};
 
-/// A tenth of a second in a debug build, the whole promise in a release build.
-const INPUTS: u32 = if cfg!(debug_assertions) { 20_000 } else { 1_000_000 };
+fn input_count() -> u32 {
+    harness::effort::share(20_000, 1_000_000)
+}
 const INPUT_BYTES_MAX: usize = 200;
 
 fn below(random: &mut TestRng, limit: usize) -> usize {
@@ -40,7 +41,7 @@ fn input(random: &mut TestRng, frames: &[Vec<u8>]) -> Vec<u8> {
 fn fuzz<I>(seed: u8, mut decoder: FrameDecoder<I>, frames: &[Vec<u8>], mut look: impl FnMut(I) -> bool) {
     let mut random = TestRng::from_seed(RngAlgorithm::XorShift, &[seed; 16]);
     let mut good = 0;
-    for number in 0..INPUTS {
+    for number in 0..input_count() {
         let bytes = input(&mut random, frames);
         let (left, right) = bytes.split_at(below(&mut random, bytes.len() + 1));
         let mut found = 0;
@@ -56,7 +57,7 @@ fn fuzz<I>(seed: u8, mut decoder: FrameDecoder<I>, frames: &[Vec<u8>], mut look:
             decoder.clear();
         }
     }
-    assert!(good > INPUTS / 100, "good frames are found among the bad ones: {good}");
+    assert!(good > input_count() / 100, "good frames are found among the bad ones: {good}");
 }
 
 fn article() -> ScaleItem {
@@ -156,10 +157,10 @@ fn mertech_files_survive_any_bytes() {
     let files = [products::file(&[article(), ScaleItem { text: String::new(), ..article() }]), b"{}".to_vec()];
     let mut random = TestRng::from_seed(RngAlgorithm::XorShift, &[6; 16]);
     let mut good = 0;
-    for _ in 0..INPUTS {
+    for _ in 0..input_count() {
         good += u32::from(products::articles(&input(&mut random, &files)).is_some());
     }
-    assert!(good > INPUTS / 20, "good files are found among the bad ones: {good}");
+    assert!(good > input_count() / 20, "good files are found among the bad ones: {good}");
     assert_eq!(products::articles(b"{}"), Some(Vec::new()));
 }
 

@@ -18,7 +18,7 @@ async fn check(office: &Office, script: &str, expected: Expect) {
     expected.assert_eq(&answers);
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn money_is_topped_up_held_captured_and_spent() {
     let office = office_at_noon().await;
     add_customer(&office, "Anna", "100").await;
@@ -102,7 +102,7 @@ async fn money_is_topped_up_held_captured_and_spent() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn the_same_key_is_the_same_operation() {
     let office = office_at_noon().await;
     let owner = add_customer(&office, "Anna", "100").await;
@@ -174,7 +174,7 @@ async fn the_same_key_is_the_same_operation() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn what_cannot_be_used_is_refused_and_posts_nothing() {
     let office = office_at_noon().await;
     add_customer(&office, "Anna", "100").await;
@@ -314,7 +314,7 @@ async fn what_cannot_be_used_is_refused_and_posts_nothing() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn cards_that_are_blocked_replaced_or_merged() {
     let office = office_at_noon().await;
     let owner = add_customer(&office, "Anna", "100").await;
@@ -380,7 +380,7 @@ async fn cards_that_are_blocked_replaced_or_merged() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn what_stores_hold_is_asked_back() {
     let office = office_at_noon().await;
     add_customer(&office, "Anna", "100").await;
@@ -426,7 +426,7 @@ async fn what_stores_hold_is_asked_back() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn the_description_has_every_path_and_every_code() {
     let office = office_at_noon().await;
     let request = office.ask_as("shop", reqwest::Method::GET, "/api/accounts/openapi.json");
@@ -449,7 +449,7 @@ async fn the_description_has_every_path_and_every_code() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn no_request_takes_more_than_the_daily_limit_of_its_card() {
     let office = office_at_noon().await;
     let anna = add_customer(&office, "Anna", "+7 916 123-45-67").await;

@@ -41,7 +41,7 @@ fn line<'t>(text: &'t str, start: &str) -> &'t str {
     text.lines().find(|line| line.starts_with(start)).unwrap_or_else(|| panic!("no line \"{start}\" in {text}"))
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn an_export_of_the_book_is_verified_without_the_head_office() {
     let office = office_at_noon().await;
     add_customer(&office, "Anna", "100").await;
@@ -118,7 +118,7 @@ async fn count(database: &sea_orm::DatabaseConnection, filter: &str) -> i64 {
     row.try_get("", "n").unwrap()
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn commands_change_a_head_office_that_is_stopped() {
     let office = office_at_noon().await;
     let at = At::of(&office);

@@ -21,7 +21,7 @@ pub(super) fn counts((status, report): &(u16, Value)) -> String {
     format!("{status}: {} new, {} changed, {} same", report["new"], report["changed"], report["unchanged"])
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn customers_are_previewed_and_get_their_balances_once() {
     let office = office_at_noon().await;
     add_customer(&office, "Boris", "200").await;
@@ -64,7 +64,7 @@ async fn customers_are_previewed_and_get_their_balances_once() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn bad_rows_stop_a_file_of_cards_unless_they_are_skipped() {
     let office = office_at_noon().await;
     add_customer(&office, "Anna", "100").await;
@@ -81,7 +81,7 @@ async fn bad_rows_stop_a_file_of_cards_unless_they_are_skipped() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn phones_are_found_under_their_usual_headings() {
     let office = office_at_noon().await;
     for (number, heading) in (2_025_550_101_u64..).zip(["Mobile Number", "Cell #", "Contact No.", "Тел. моб."]) {
@@ -94,7 +94,7 @@ async fn phones_are_found_under_their_usual_headings() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn gift_cards_that_were_out_of_use_come_in_blocked() {
     let office = office_at_noon().await;
     let file = "Gift Card Number,Balance,Status,Enabled?,Disabled At,Expired?\n990001,25.00,Active,true,,false\n\
@@ -125,7 +125,7 @@ async fn fields_of(office: &Office, query: &str, file: &str) -> String {
     Vec::from_iter(columns.iter().map(|column| column["field"].as_str().unwrap_or("-"))).join(" ")
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn the_likelier_of_two_headings_is_read_without_a_question() {
     let office = office_at_noon().await;
     for (file, fields) in [
@@ -144,7 +144,7 @@ async fn the_likelier_of_two_headings_is_read_without_a_question() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn a_choice_of_columns_is_remembered() {
     let office = office_at_noon().await;
     let first = import(&office, "map=Member=card&map=Who=name", "Member,Who\n100,Anna\n").await;
@@ -153,7 +153,7 @@ async fn a_choice_of_columns_is_remembered() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn a_balance_without_gift_cards_is_a_question_for_people_and_a_warning_for_programs() {
     let office = office_at_noon().await;
     let file = "Card Number,Balance,Status\n990001,25.00,Active\n990002,40.00,Void\n";
@@ -183,7 +183,7 @@ async fn a_balance_without_gift_cards_is_a_question_for_people_and_a_warning_for
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn a_row_of_totals_is_compared_with_the_money_of_the_rows() {
     let office = office_at_noon().await;
     let rows =
@@ -209,7 +209,7 @@ async fn a_row_of_totals_is_compared_with_the_money_of_the_rows() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn the_page_imports_only_what_it_previewed() {
     let office = office_at_noon().await;
     let path = "/accounts/import";
@@ -237,7 +237,7 @@ async fn the_page_imports_only_what_it_previewed() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn the_command_previews_beside_a_head_office_and_imports_into_a_stopped_one() {
     let office = office_at_noon().await;
     add_customer(&office, "Boris", "200").await;

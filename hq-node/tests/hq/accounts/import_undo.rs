@@ -10,7 +10,7 @@ use sandbox::office::Office;
 use serde_json::{Value, json};
 
 use super::import::{FILE, counts, import};
-use super::office::{StoreBook, add_customer, call_api, office_at_noon, statement_of, submit};
+use super::office::{StoreBook, add_customer, call_api, office_at_noon, statement_of};
 
 const CARDS: &str = "Gift card,Balance,Status,Expires\n990001,25.00,Active,2027-12-31\n990002,40.00,Blocked,\n\
     990003,7.00,,2020-01-31\n990004,0,,\n";
@@ -26,7 +26,7 @@ async fn open_sums(office: &Office) -> Vec<(AccountKind, i128)> {
     sums.into_iter().map(|((_, kind), totals)| (kind, totals.balance)).filter(|(_, sum)| *sum != 0).collect()
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn undo_returns_every_balance_and_frees_the_numbers() {
     let office = office_at_noon().await;
     add_customer(&office, "Boris", "200").await;
@@ -63,7 +63,7 @@ async fn undo_returns_every_balance_and_frees_the_numbers() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn undo_leaves_whoever_was_used_or_edited_since() {
     let office = office_at_noon().await;
     let file = "Card,Name,Prepaid\n101,Spent,10\n102,Held,10\n103,Blocked,10\n104,At a till,10\n105,Corrected,10\n\
@@ -95,7 +95,7 @@ async fn undo_leaves_whoever_was_used_or_edited_since() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn undo_restores_a_customer_whom_two_rows_have_changed() {
     let office = office_at_noon().await;
     add_customer(&office, "Anna", "100").await;
@@ -110,7 +110,7 @@ async fn undo_restores_a_customer_whom_two_rows_have_changed() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn an_erasure_reaches_waiting_files_and_what_is_kept_for_undo() {
     let office = office_at_noon().await;
     add_customer(&office, "Maiden Name", "100").await;
@@ -130,7 +130,7 @@ async fn an_erasure_reaches_waiting_files_and_what_is_kept_for_undo() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn a_file_of_many_turns_and_a_record_of_megabytes_is_undone() {
     const ROWS: u32 = 12_000;
     let office = office_at_noon().await;
@@ -142,7 +142,7 @@ async fn a_file_of_many_turns_and_a_record_of_megabytes_is_undone() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn undo_goes_back_through_the_imports_that_changed_something() {
     let office = office_at_noon().await;
     let people = "Card,Name,Prepaid\n101,Anna,10\n";
@@ -160,7 +160,7 @@ async fn undo_goes_back_through_the_imports_that_changed_something() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn a_step_that_never_ended_is_reported_as_interrupted() {
     let office = office_at_noon().await;
     import(&office, "", "Card,Name,Prepaid\n101,Anna,10\n").await;

@@ -13,7 +13,7 @@ fn operation(page: &str, what: &str) -> String {
     found.unwrap_or_else(|| panic!("no form does {what}")).to_owned()
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn every_page_answers_and_lists_are_files() {
     let office = office_at_noon().await;
     let owner = add_customer(&office, "Anna <b>Karenina</b>", "4600000000100").await;
@@ -66,7 +66,7 @@ async fn every_page_answers_and_lists_are_files() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn a_correction_needs_two_people() {
     let office = office_at_noon().await;
     let owner = add_customer(&office, "Anna", "100").await;
@@ -105,7 +105,7 @@ async fn a_correction_needs_two_people() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn a_correction_below_zero_waits_for_what_stores_hold() {
     let office = office_at_noon().await;
     let owner = add_customer(&office, "Anna", "100").await;
@@ -147,7 +147,7 @@ async fn a_correction_below_zero_waits_for_what_stores_hold() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn a_lost_store_is_fenced_and_written_off_by_two() {
     let office = office_at_noon().await;
     add_customer(&office, "Anna", "100").await;
@@ -177,7 +177,7 @@ async fn a_lost_store_is_fenced_and_written_off_by_two() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn gift_cards_are_issued_in_a_batch() {
     let office = office_at_noon().await;
     let issue = async |label: &str, count: &str, value: &str| {
@@ -218,7 +218,7 @@ async fn gift_cards_are_issued_in_a_batch() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn a_customer_is_added_and_a_budget_set_on_a_page() {
     let office = office_at_noon().await;
     let add = async |fields: &[(&str, &str)]| {
@@ -273,7 +273,7 @@ fn form_of<'p>(page: &'p str, what: &str) -> &'p str {
     forms.find(|form| form.contains(&format!("value=\"{what}\""))).unwrap_or_else(|| panic!("no form does {what}"))
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn an_old_form_does_not_undo_a_colleagues_change() {
     let office = office_at_noon().await;
     add_customer(&office, "Anna", "100").await;
@@ -302,7 +302,7 @@ async fn an_old_form_does_not_undo_a_colleagues_change() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn final_actions_ask_and_mistakes_keep_the_form() {
     let office = office_at_noon().await;
     add_customer(&office, "Anna", "100").await;

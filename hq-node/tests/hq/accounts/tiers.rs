@@ -52,7 +52,7 @@ fn at(office: &Office, on: &str) {
     office.clock.set(DateTime::parse_from_rfc3339(&format!("{on}T00:01:00+03:00")).unwrap());
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn a_customer_goes_up_at_once_and_down_when_the_keep_period_ends() {
     let office = office_at_noon().await;
     publish(&office, "loyalty", PROGRAMME).await;
@@ -71,7 +71,7 @@ async fn a_customer_goes_up_at_once_and_down_when_the_keep_period_ends() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn a_night_is_what_the_documents_say() {
     let customers = std::env::var("OPENSTORE_TIER_CUSTOMERS").ok().and_then(|n| n.parse().ok()).unwrap_or(1_500_usize);
     let office = office_at_noon().await;

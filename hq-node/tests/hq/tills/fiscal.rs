@@ -11,7 +11,7 @@ use super::command;
 
 const TAX_NUMBER: &str = "500100732259";
 
-#[actix_web::test]
+#[actix::test]
 async fn an_item_gets_its_fiscal_fields_on_its_form() {
     let office = Office::open().await;
     let form = OpenForm::at(&office, "/catalogue/edit").await.with("code", "W").with("name", "Wine");
@@ -26,7 +26,7 @@ async fn an_item_gets_its_fiscal_fields_on_its_form() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn only_an_edit_of_the_tax_number_changes_it() {
     const ANNA: &str = "/api/v1/operators/7";
     let office = Office::open().await;

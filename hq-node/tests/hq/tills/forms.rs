@@ -32,7 +32,7 @@ async fn with_cheese() -> Office {
     office
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn an_old_item_form_undoes_nobodys_change() {
     let office = with_cheese().await;
     let open = async || OpenForm::at(&office, CHEESE_FORM).await;
@@ -57,7 +57,7 @@ async fn an_old_item_form_undoes_nobodys_change() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn old_forms_of_cashiers_and_settings_undo_nobodys_change() {
     let office = Office::open().await;
     let anna = "/api/v1/operators/7";
@@ -89,7 +89,7 @@ async fn old_forms_of_cashiers_and_settings_undo_nobodys_change() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn a_price_of_zero_or_one_that_jumps_must_be_confirmed() {
     let office = with_cheese().await;
     let priced = async |price| OpenForm::at(&office, CHEESE_FORM).await.with("price", price);
@@ -107,7 +107,7 @@ async fn a_price_of_zero_or_one_that_jumps_must_be_confirmed() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn weak_pins_and_odd_numbers_are_refused_by_page_rest_and_command() {
     let office = Office::open().await;
     let folder = tempfile::tempdir().unwrap();
@@ -132,7 +132,7 @@ async fn weak_pins_and_odd_numbers_are_refused_by_page_rest_and_command() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn a_stored_odd_number_can_be_edited_and_keeps_its_short_pin() {
     let office = Office::open().await;
     let number = OperatorNumber("x y".to_owned());
@@ -154,7 +154,7 @@ async fn a_stored_odd_number_can_be_edited_and_keeps_its_short_pin() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn errors_keep_the_page_and_what_was_typed() {
     let office = with_cheese().await;
     for (path, status, kept) in [
@@ -175,7 +175,7 @@ async fn errors_keep_the_page_and_what_was_typed() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn what_users_type_stays_text_in_pages_queries_and_headers() {
     const ODD: &str = "5%_<em>'\"&я?#";
     let office = with_cheese().await;

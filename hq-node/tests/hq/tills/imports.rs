@@ -39,7 +39,7 @@ async fn post_step(office: &Office, id_field: &str, fields: &[(&str, &str)]) -> 
     tokio::time::timeout(std::time::Duration::from_secs(30), ended).await.unwrap()
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn the_page_maps_previews_applies_and_undoes() {
     let office = Office::open().await;
     post(&office, "items/import", GOODS).await;
@@ -58,7 +58,7 @@ async fn the_page_maps_previews_applies_and_undoes() {
 
 const TWO_PRICES: &str = "code,name,barcodes,Price [A],Price [B]\nA,Ale,4600000000015,2,3\n";
 
-#[actix_web::test]
+#[actix::test]
 async fn the_page_asks_between_two_prices_and_takes_a_default_rate() {
     let office = Office::open().await;
     assert_eq!(post(&office, "items/import", TWO_PRICES).await.1["import"]["phase"], "asking");
@@ -76,7 +76,7 @@ async fn the_page_asks_between_two_prices_and_takes_a_default_rate() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn the_form_posts_of_released_versions_still_work() {
     let office = Office::open().await;
     post(&office, "items/import?preview=true", "code,name,barcodes,Shelf\nA,Ale,4600000000015,9\nB,,,1\n").await;
@@ -88,7 +88,7 @@ async fn the_form_posts_of_released_versions_still_work() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn the_interface_answers_a_question_and_no_preview_shows_a_pin() {
     let office = Office::open().await;
     let (status, asked) = post(&office, "items/import", TWO_PRICES).await;
@@ -104,7 +104,7 @@ async fn the_interface_answers_a_question_and_no_preview_shows_a_pin() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn the_interface_previews_exports_and_refuses_unknown_names() {
     let office = Office::open().await;
     let (_, preview) = post(&office, "items/import?preview=true", GOODS).await;
@@ -151,7 +151,7 @@ fn commands_preview_import_export_and_undo() {
     }
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn the_command_keeps_an_imported_item_that_has_stock() {
     let office = Office::open().await;
     post(&office, "items/import", "code,name,price,vat\nU1,Stocked,2,0\nU2,Unused,2,0\n").await;

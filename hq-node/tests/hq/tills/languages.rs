@@ -18,7 +18,7 @@ async fn answers(request: RequestBuilder, status: StatusCode, sentences: [&str; 
     }
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn wrong_forms() {
     let office = Office::open().await;
     let person = office.new_visitor("person", Role::HqAdmin, &StoreScope::default()).await;
@@ -55,7 +55,7 @@ async fn wrong_forms() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn wrong_files() {
     let office = Office::open().await;
     let person = office.new_visitor("person", Role::HqAdmin, &StoreScope::default()).await;
@@ -70,7 +70,7 @@ async fn wrong_files() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn wrong_addresses_and_missing_rights() {
     let office = Office::open().await;
     let person = office.new_visitor("person", Role::HqAnalyst, &StoreScope::default()).await;

@@ -23,7 +23,7 @@ async fn post_example(office: &Office, section: &str) {
     office.send(&format!("/tills/settings/{section}"), &[("json", example)]).await.unwrap();
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn every_part_of_the_manuals_examples_goes_through_its_form_unchanged() {
     let office = Office::open().await;
     for (section, count) in [("loyalty", 12), ("scales", 2)] {
@@ -43,7 +43,7 @@ async fn every_part_of_the_manuals_examples_goes_through_its_form_unchanged() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn parts_are_added_renamed_and_removed_and_refusals_name_their_fields() {
     let office = Office::open().await;
     post_example(&office, "loyalty").await;

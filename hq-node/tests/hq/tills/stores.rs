@@ -56,7 +56,7 @@ async fn trade(office: &Office, code: &str, price: &str) {
     office.json(Method::PUT, &format!("/api/v1/till-settings/cash/{code}"), json!({})).await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
     let of_north = ApiClient { stores: north(), ..api_client("north", Role::HqAdmin) };
     let folder = tempfile::tempdir().unwrap();
@@ -286,7 +286,7 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn pages_feeds_exports_and_rest_show_only_the_visitors_stores() {
     let office = Office::open().await;
     trade(&office, "North", "111.11").await;
@@ -328,7 +328,7 @@ async fn pages_feeds_exports_and_rest_show_only_the_visitors_stores() {
     office.node.shutdown().await;
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn nobody_gives_a_cashier_more_stores_than_they_have() {
     let office = Office::open().await;
     let nina = office.new_visitor("nina", Role::StoreAdmin, &north()).await;

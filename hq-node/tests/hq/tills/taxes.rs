@@ -13,7 +13,7 @@ async fn tax_of(office: &Office, code: &str) -> Value {
     json!([item["tax_class"], item["vat"]])
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn an_item_picks_its_class_from_a_list_and_the_classes_outlive_the_old_form() {
     let office = Office::open().await;
     let taxes = json!([{"name": "GST", "rate": "5"}, {"name": "QST", "rate": "9.975"}]);

@@ -49,6 +49,7 @@ thread_local! {
 
 /// Run a test and stop its nodes in order, however it ended.
 pub fn play(body: impl Future<Output = ()>) {
+    db::scratch::use_prepared_files();
     actix_web::rt::System::new().block_on(async {
         let done = AssertUnwindSafe(body).catch_unwind().await;
         for node in NODES.take() {

@@ -88,7 +88,7 @@ impl Served {
     }
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn nothing_but_health_is_open() {
     let served = served().await;
     let closed = ["/ops", "/ops/tree", "/ops/links", "/ops/dead-letters", "/metrics"];
@@ -115,7 +115,7 @@ async fn nothing_but_health_is_open() {
     assert!(OpsToken::new("short").is_err());
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn health_says_why_not() {
     let served = served().await;
     let live = served.open(Method::GET, "/health/live").send().await.expect("it answers");
@@ -139,7 +139,7 @@ async fn health_says_why_not() {
     assert_eq!(live.status(), StatusCode::SERVICE_UNAVAILABLE);
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn the_tree_shows_what_happened_and_orders_are_carried_out() {
     let served = served().await;
     served.child.reference::<Add>().ask(Add(3)).await.expect("it runs");
@@ -180,7 +180,7 @@ async fn the_tree_shows_what_happened_and_orders_are_carried_out() {
     }
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn a_person_signs_in_and_gives_orders_from_the_page_only() {
     let served = served().await;
     let form = served.open(Method::GET, "/ops").header(ACCEPT, "text/html").send().await.expect("it answers");
@@ -227,7 +227,7 @@ async fn a_person_signs_in_and_gives_orders_from_the_page_only() {
     }
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn the_page_asks_before_it_interrupts_an_actor_and_shows_a_failed_order() {
     let served = served().await;
     let order = served.open(Method::POST, "/ops/actors/nobody/stop").header(COOKIE, served.session().await);
@@ -242,7 +242,7 @@ async fn the_page_asks_before_it_interrupts_an_actor_and_shows_a_failed_order() 
     }
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn the_page_is_in_the_language_of_the_operator() {
     let served = served().await;
     let cookie = served.session().await;
@@ -267,7 +267,7 @@ async fn send_burst(served: &Served) {
     }
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn a_tap_on_a_hot_actor_shows_no_more_messages_than_its_rate() {
     const RATE: u64 = 50;
     let served = served().await;
@@ -296,7 +296,7 @@ async fn a_tap_on_a_hot_actor_shows_no_more_messages_than_its_rate() {
 }
 
 /// The bench `tap` measures what a tap costs.
-#[actix_web::test]
+#[actix::test]
 async fn a_tap_that_nobody_reads_holds_up_no_message_and_counts_them_all() {
     let served = served().await;
     let mut tap = served.node.tap("till/1", 1).expect("it exists");
@@ -312,7 +312,7 @@ async fn a_tap_that_nobody_reads_holds_up_no_message_and_counts_them_all() {
     assert!(counted.abs_diff(2 * BURST_MESSAGES) <= 1, "{counted} messages");
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn metrics_are_well_formed_openmetrics() {
     let served = served().await;
     for _ in 0..4 {

@@ -56,7 +56,7 @@ async fn text(body: impl MessageBody) -> String {
     String::from_utf8_lossy(&bytes).into_owned()
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn a_refusal_is_in_the_language_of_the_visitor() {
     let shop = ApiToken::new("a web shop", "a-token", Role::Shop);
     let authenticator = Data::new(Authenticator::new(Nobody, vec![shop], "session", false));

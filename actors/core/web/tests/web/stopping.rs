@@ -14,7 +14,7 @@ impl Drop for PooledConnection {
     }
 }
 
-#[actix_web::test]
+#[actix::test]
 async fn a_request_that_is_cut_off_is_dropped_within_the_runtime() {
     let (sender, mut reports) = mpsc::channel(2);
     let handler = move || {

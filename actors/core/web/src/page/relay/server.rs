@@ -240,7 +240,7 @@ mod tests {
         ]
     }
 
-    #[actix_web::test]
+    #[actix::test]
     async fn a_store_reaches_only_offered_routes_and_only_past_their_guards() {
         let server = RelayServer::new(Site::new("", Clock::system(), Vec::new()), offered, NoState);
         let stylesheet = crate::assets::css_address();
