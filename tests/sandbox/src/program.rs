@@ -2,16 +2,20 @@
 
 use std::cell::Cell;
 use std::fs::{File, OpenOptions};
+use std::net::TcpListener;
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::sync::atomic::{AtomicU16, Ordering};
+use std::sync::Mutex;
 use std::time::Duration;
 
 use nix::sys::signal::Signal;
 use nix::unistd::Pid;
+use tokio::net::TcpSocket;
 
 /// Ports that the system never uses for outgoing connections, so that nobody takes the port of a server that is down.
-const PORTS: std::ops::Range<u16> = 20_000..32_000;
+const PORTS: Range<u16> = 20_000..32_000;
+const BLOCK_PORTS: u16 = 200;
 
 /// A folder with programs of an earlier version, from which a drill upgrades and to which it rolls back.
 pub const EARLIER: &str = "OPENSTORE_TEST_EARLIER";
@@ -45,15 +49,37 @@ pub fn binary(name: &str) -> PathBuf {
     file
 }
 
-/// A port of this machine on which nobody listens.
+/// The ports that this process hands out. It listens at the first of each block, which keeps other test programs away.
+struct PortBlocks {
+    claims: Vec<TcpListener>,
+    unused: Range<u16>,
+}
+
+impl PortBlocks {
+    fn next_port(&mut self) -> u16 {
+        if self.unused.is_empty() {
+            let claim =
+                PORTS.step_by(BLOCK_PORTS.into()).find_map(|first| TcpListener::bind(("127.0.0.1", first)).ok());
+            let claim = claim.expect("a block of ports is free");
+            let first = claim.local_addr().expect("a listener has an address").port();
+            self.claims.push(claim);
+            self.unused = first + 1..first + BLOCK_PORTS;
+        }
+        self.unused.next().expect("a block has ports")
+    }
+}
+
+/// Returns a port of this machine on which nobody listens, and which no other test is given.
 pub fn free_port() -> u16 {
-    static NEXT: AtomicU16 = AtomicU16::new(0);
-    let count = PORTS.end - PORTS.start;
-    let start = u16::try_from(std::process::id() * 101 % u32::from(count)).expect("less than the count of ports");
-    (0..count)
-        .map(|_| PORTS.start + (start + NEXT.fetch_add(1, Ordering::Relaxed)) % count)
-        .find(|port| std::net::TcpListener::bind(("127.0.0.1", *port)).is_ok())
-        .expect("one of so many ports is free")
+    static BLOCKS: Mutex<PortBlocks> = Mutex::new(PortBlocks { claims: Vec::new(), unused: 0..0 });
+    // A program that another test is just starting holds a copy of this socket for a moment. Since the socket never
+    // listens, that does not keep the port's real server from binding it.
+    let is_free = |port: &u16| {
+        let probe = TcpSocket::new_v4().expect("a socket");
+        probe.set_reuseaddr(true).and_then(|()| probe.bind(([127, 0, 0, 1], *port).into())).is_ok()
+    };
+    let mut blocks = BLOCKS.lock().expect("there are ports left");
+    PORTS.map(|_| blocks.next_port()).find(is_free).expect("one of so many ports is free")
 }
 
 /// A command has ended with an error.

@@ -82,8 +82,8 @@ fn a_used_ticket_stays_used_through_moves_until_a_manager_admits_its_guest_again
         house.agree().await;
         assert!(admin.page("/sessions/1").await.contains("before the session was put off: 1."));
         post(&admin, "/sessions/1", "do=readmit").await.unwrap();
-        house.agree().await;
-        assert_eq!(house.scan(FIRST_GATE, &codes[0], false).await, Admitted(None));
+        let admission = async || (house.scan(FIRST_GATE, &codes[0], false).await == Admitted(None)).then_some(());
+        sandbox::until("the gate has heard, and admits the guest", admission).await;
         assert!(matches!(house.scan(FIRST_GATE, &codes[1], false).await, Used(..)));
         assert_eq!(house.incidents().await, ["scan_undone"]);
         house.close().await;
