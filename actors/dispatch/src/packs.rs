@@ -227,3 +227,43 @@ impl PackQueue<'_> {
 pub(crate) async fn discard(db: &dyn Executor, channel: &str) -> Result<(), DbErr> {
     Entity::delete_many().filter(Column::Channel.eq(channel)).execute(db).await.map(drop)
 }
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    const KIND: &str = "receipt.closed";
+
+    fn event(cause: &Uuid) -> EventOfStore<'static> {
+        let event = PackedEvent { cause: *cause, data: PackedData::Json("{}".to_owned()) };
+        EventOfStore { store: "S1", event, document: None }
+    }
+
+    #[test]
+    fn every_event_of_a_transaction_is_queued_once_however_many_packs_that_takes() {
+        actix_rt::System::new().block_on(async {
+            let folder = tempfile::tempdir().expect("a folder");
+            let database = db::scratch::open(folder.path(), "hq.sqlite").await;
+            let recent = RecentPacks::default();
+            for (event_count, pack_count) in [(1_u128, 1), (100, 1), (101, 2), (250, 3)] {
+                let name = event_count.to_string();
+                // No sender runs here, so the address is never called.
+                let hook = json!({ "name": name, "url": "http://erp.invalid/", "secret": "", "events": [KIND] });
+                let hook: Webhook = serde_json::from_value(hook).expect("a webhook");
+                let waiting = PackQueue { database: &database, channel: hook.channel(), share: PartitionShare::Whole };
+                let causes = Vec::from_iter((0..event_count).map(Uuid::from_u128));
+                let events = Vec::from_iter(causes.iter().map(event));
+                let transaction = database.begin().await.expect("a transaction");
+                queue(&transaction, &[hook], KIND, &events, &recent).await.expect("they are queued");
+                transaction.commit().await.expect("it is committed");
+
+                let packs = waiting.take(i64::MAX).await.expect("they are taken").packs;
+                let queued = packs.iter().flat_map(|pack| unpack(pack, &recent)).map(|event| event.cause);
+                assert_eq!(Vec::from_iter(queued), causes);
+                assert_eq!(packs.len(), pack_count);
+            }
+        });
+    }
+}

@@ -7,7 +7,7 @@ use domain::receipt::account::MovementKind;
 use domain::tender::Wallet;
 use expect_test::{Expect, expect};
 use messages::codec::to_body;
-use messages::v1::accounts::{AccountOperation, Authorisation, Authorise, ReceiptSettlement};
+use messages::v1::accounts::{AccountOperation, Authorisation, Authorise, DeclineCode, ReceiptSettlement, ReleaseHold};
 use processing::machine::InputTime;
 use processing::machine::customer::{Card, CardState, Customer, CustomerWallet};
 use processing::machine::log::{LogEnd, LogEntry, OriginStamp, RootNotice, StoreAction, StoreDocument};
@@ -148,12 +148,16 @@ fn documents_out_of_their_place_are_not_taken() {
 
 /// A store that may spend 10.00 of a customer, who has a blocked card, too.
 fn store() -> Subordinate {
+    store_of(customer("7001"))
+}
+
+fn store_of(customer: Customer) -> Subordinate {
     let mut store = Subordinate::new(STORE, subordinate::SubordinatePolicy::default(), false);
     let welcome = RootReply::Welcome { epoch: 0, nonce: 7, up: LogEnd::default(), down_next: 0, down_chain: [0; 32] };
     store.on_reply(welcome, NOW);
     let ack = |nonce, down_next| RootReply::Ack { epoch: 0, inc: 0, up_next: 0, down_next, recover: false, nonce };
     store.on_reply(ack(7, 0), NOW);
-    let mut known = Customer { owner: 1, ..customer("7001") };
+    let mut known = Customer { owner: 1, ..customer };
     let blocked = Card { number: "7002".to_owned(), state: CardState::Blocked, day_max: None, pin: None };
     known.cards.push(blocked);
     let right = prepaid(1).at(AccountKind::Escrow, STORE);
@@ -269,4 +273,28 @@ fn a_receipt_with_an_impossible_owner_is_settled_by_its_card() {
     };
     store.settle(1, &ReceiptSettlement { receipt, operator, business_day, operations: vec![load] }, NOW);
     assert_eq!(store.right(prepaid(1), NOW.moment.day), 1_400);
+}
+
+#[test]
+fn a_released_payment_frees_its_part_of_the_daily_limit_once() {
+    let mut limited = customer("7001");
+    limited.cards[0].day_max = Some(500);
+    let mut store = store_of(limited);
+    let id = |number| Uuid::from_u128(operation(number).0);
+    let refusal = |store: &mut Subordinate, number, minor| {
+        let payment = Authorise { operation: id(number), amount: Money::from_minor(minor), ..asked() };
+        match store.authorise(&payment, false, NOW) {
+            Authorisation::Approved(_) => None,
+            Authorisation::Declined(declined) => Some(declined.code),
+        }
+    };
+    assert_eq!(refusal(&mut store, 5, 400), None);
+    assert_eq!(refusal(&mut store, 6, 100), None);
+    assert_eq!(refusal(&mut store, 7, 1), Some(DeclineCode::CardLimit));
+
+    for _ in 0..2 {
+        store.release(&ReleaseHold { operation: id(5) }, NOW);
+    }
+    assert_eq!(refusal(&mut store, 8, 401), Some(DeclineCode::CardLimit));
+    assert_eq!(refusal(&mut store, 9, 400), None);
 }

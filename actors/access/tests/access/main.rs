@@ -226,3 +226,30 @@ fn a_damaged_receipt_is_counted_and_stops_neither_a_search_nor_a_customers_expor
         shop.close().await;
     });
 }
+
+#[test]
+fn nobody_gives_back_by_an_undo_more_than_they_have() {
+    in_system(async {
+        let mut shop = Shop::open().await;
+        let admin = shop.visitor("admin").await;
+        let own = user(&mut shop, "own", Role::StoreAdmin, &["S1"]).await;
+        for (name, role, stores, right, is_within) in [
+            ("wider", "store_admin", "", "ViewSales", false),
+            ("higher", "hq_admin", "S1", "ChangeCatalogue", false),
+            ("deputy", "store_admin", "S1", "ViewSales", true),
+        ] {
+            let first = [("do", "add"), ("name", name), ("role", role), ("stores", stores), ("rights", right)];
+            admin.submit("/users", &first).await;
+            // This form also disables the user, so it changes each of them.
+            let narrowed =
+                [("do", "save"), ("name", name), ("role", "store_admin"), ("stores", "S1"), ("rights", "ViewSales")];
+            admin.submit("/users/user", &narrowed).await;
+
+            let log = json(&admin, &format!("/api/v1/changes?area=users&subject={name}")).await;
+            let undo = [("id", log["changes"][0]["id"].as_str().expect("an id"))];
+            assert_eq!(own.post("/users/undo", &undo).await.is_ok(), is_within, "{name}");
+            assert_eq!(admin.post("/users/undo", &undo).await.is_err(), is_within, "{name} is undone once");
+        }
+        shop.close().await;
+    });
+}

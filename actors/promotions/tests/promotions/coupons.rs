@@ -1,7 +1,14 @@
 //! Coupons and limits, which only the head office counts.
 
+use domain::ids::ReceiptId;
+use domain::promotion::PromotionUse;
+use link::apply::{Peer, PeerRole};
+use link::requests::Responder;
+use messages::v1::promotions::ClaimUses;
+use promotions::counters::UsageCounters;
 use sandbox::in_system;
 use sandbox::shop::Shop;
+use uuid::Uuid;
 
 const COUPON: &str = r#""name":"30 off","offer":{"threshold":[{"from":"0","amount":"30"}]},"when":"coupon""#;
 const SECOND_TILL: &str = r#"{"do":"open_shift","till":2,"operator":"1","pin":"1111"}"#;
@@ -192,5 +199,27 @@ fn a_coupon_is_good_until_its_sale_is_returned_in_full() {
         let incidents = shop.incidents().await;
         assert!(incidents.len() == 1 && incidents[0].ends_with("had used that coupon already."), "{incidents:?}");
         shop.close().await;
+    });
+}
+
+#[test]
+fn a_refused_claim_counts_nothing_and_is_refused_again() {
+    in_system(async {
+        let folder = tempfile::tempdir().expect("a folder");
+        let counters = UsageCounters { database: db::scratch::open(folder.path(), "hq.sqlite").await };
+        let store = Peer { name: "S1".to_owned(), role: PeerRole::Store };
+        let claim = async |receipt: u128, coupon: &str| {
+            let uses = vec![
+                PromotionUse { key: "1/all".to_owned(), max: 2 },
+                PromotionUse { key: format!("1/coupon/{coupon}"), max: 1 },
+            ];
+            counters.respond(&store, ClaimUses { receipt: ReceiptId(Uuid::from_u128(receipt)), uses }).await
+        };
+        for _ in 0..2 {
+            assert_eq!(claim(1, "7").await, Ok(true));
+            assert_eq!(claim(2, "7").await, Ok(false));
+        }
+        assert_eq!(claim(3, "8").await, Ok(true), "the refused receipt holds none of the two uses");
+        assert_eq!(claim(4, "9").await, Ok(false));
     });
 }

@@ -1,11 +1,14 @@
-//! A till's backlog reaches the server only in part.
+//! A till's backlog reaches the server only in part, or waits through a crash.
 
 use domain::ids::TillId;
-use restaurant::command::OrderCommand;
+use restaurant::command::{OrderCommand, Request};
+use restaurant::order::Order;
 use sandbox::cafe::*;
 use sandbox::line::Faults;
 use sandbox::paper::listed;
-use sandbox::{in_system, until};
+use sandbox::{PATIENCE, in_system, until};
+use serde_json::json;
+use uuid::Uuid;
 
 #[test]
 fn a_dish_from_half_a_backlog_is_a_repeat_even_after_the_server_was_killed() {
@@ -37,6 +40,46 @@ fn a_dish_from_half_a_backlog_is_a_repeat_even_after_the_server_was_killed() {
         let paper = cafe.all_paper();
         assert_eq!(listed(paper.iter().filter(|copy| !copy.is_repeat)), "Borscht 1, Caesar salad 1");
         assert_eq!(listed(paper.iter().filter(|copy| copy.is_repeat)), "Borscht 1");
+        cafe.close().await;
+    });
+}
+
+/// Reports that an order of one dish is paid.
+fn payment_of(order: &Order) -> Request {
+    let check = &order.checks[0];
+    let hold = json!({
+        "receipt": Uuid::now_v7(), "head": order.head, "check": check.id, "part": 0, "parts": 1,
+        "lines": check.rows()[0].pick(1), "is_pinned": false,
+    });
+    let payment = json!({ "hold": hold, "business_day": "2026-06-01", "sold": [] });
+    Request::new("Waiter 1", OrderCommand::Settle(serde_json::from_value(payment).expect("a payment")))
+}
+
+#[test]
+fn a_payment_that_a_lone_till_reports_again_after_a_crash_makes_no_second_fact() {
+    in_system(async {
+        let mut cafe = Cafe::open(Plan::cafe(1)).await;
+        let order = cafe.seat(1, "5").await;
+        cafe.agree().await;
+        cafe.chain.kill_store(&cafe.store).await.expect("it dies");
+        cafe.sees(1, "that it is alone", |view| !view.is_online).await;
+        cafe.run(1, add(order, BORSCHT, 1)).await;
+        let payment = payment_of(&cafe.order(1, order));
+        let report = async |cafe: &Cafe| {
+            let answer = cafe.desk(1).desk.reference().ask_within(PATIENCE, payment.clone()).await;
+            answer.expect("an answer").expect("it is taken");
+            cafe.view(1).unsent
+        };
+        assert_eq!(report(&cafe).await, 2, "the dish and its payment wait");
+        until("the till prints", async || cafe.paper("kitchen").pop().filter(|copy| copy.is_whole)).await;
+
+        cafe.chain.crash_till(&cafe.store, TillId(1)).await.expect("it starts again");
+        assert_eq!(report(&cafe).await, 2, "nothing more is written");
+
+        cafe.chain.crash_store(&cafe.store).await.expect("it starts again");
+        cafe.agree().await;
+        assert!(cafe.view(0).floor.orders.is_empty());
+        assert_eq!(listed(cafe.all_paper().iter().filter(|copy| !copy.is_repeat)), "Borscht 1");
         cafe.close().await;
     });
 }

@@ -8,6 +8,7 @@ use restaurant::command::{MoveTarget, OrderCommand};
 use restaurant::menu::{ChosenModifier, DishChoice};
 use restaurant::order::OrderId;
 use restaurant::order_error::OrderError;
+use restaurant::setup::Modifier;
 use restaurant::view::KitchenStatus;
 use sandbox::cafe::*;
 use sandbox::in_system;
@@ -169,6 +170,34 @@ fn a_portion_that_others_share_while_its_till_is_cut_off_is_paid_once() {
         cafe.agree().await;
         assert!(cafe.view(0).floor.orders.is_empty());
         assert_eq!(incidents(&cafe).await, [""; 0]);
+        cafe.close().await;
+    });
+}
+
+#[test]
+fn an_item_that_a_portion_has_twice_counts_twice_against_the_stop_list() {
+    in_system(async {
+        let fries = ItemCode(FRIES.to_owned());
+        let mut plan = Plan::cafe(1);
+        let toppings = plan.setup.groups.iter_mut().find(|group| group.name == "Toppings").expect("a group");
+        toppings.modifiers.push(Modifier {
+            name: "Fries".to_owned(),
+            item: Some(fries.clone()),
+            ..Modifier::default()
+        });
+        let cafe = Cafe::open(plan).await;
+        let order = cafe.seat(1, "5").await;
+        let burgers = |count: u32, helpings: usize| {
+            let helping = ChosenModifier { group: "Toppings".to_owned(), name: "Fries".to_owned(), nested: Vec::new() };
+            let choice = DishChoice { modifiers: vec![helping; helpings], ..DishChoice::plain(BURGER) };
+            OrderCommand::Add { order, check: None, choice, count, seat: 0, course: Some(1) }
+        };
+
+        cafe.run(1, OrderCommand::Stop { item: fries, left: Some(3) }).await;
+        assert_eq!(cafe.ask(1, burgers(2, 2)).await, Err(OrderError::Stopped("Fries".to_owned(), 3)));
+        cafe.run(1, burgers(1, 2)).await;
+        assert_eq!(cafe.ask(1, burgers(1, 2)).await, Err(OrderError::Stopped("Fries".to_owned(), 1)));
+        cafe.run(1, burgers(1, 1)).await;
         cafe.close().await;
     });
 }

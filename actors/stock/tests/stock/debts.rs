@@ -229,3 +229,21 @@ fn a_wrong_entry_is_refused_with_its_cause_and_a_store_sees_no_debts() {
         shop.close().await;
     });
 }
+
+#[test]
+fn a_payment_is_voided_once_whoever_asks_again() {
+    in_system(async {
+        let (mut shop, stock, admin) = open().await;
+        let colleague = user(&mut shop, "colleague", Role::HqAdmin, &[]).await;
+        enter(&stock, invoice(5, "A", "100.00")).await;
+        let payment = admin.send_json(Method::POST, ENTRIES, &json!({ "kind": "payment", "amount": "30.00" })).await;
+        assert_eq!(cells(&admin, "/stock/debts?", &["owed"]).await, ["70.00"]);
+
+        let void = format!("{ENTRIES}/{}/void", payment["id"]);
+        for visitor in [&admin, &admin, &colleague] {
+            visitor.send_json(Method::POST, &void, &Value::Null).await;
+            assert_eq!(money(&admin.json(ENTRIES).await["closing"]), Money::from_minor(10_000));
+        }
+        shop.close().await;
+    });
+}

@@ -145,3 +145,28 @@ fn a_pass_takes_a_seat_at_a_gate_that_admits_only_a_zone() {
         house.close().await;
     });
 }
+
+#[test]
+fn a_pass_books_no_more_seats_over_all_days_than_it_has_visits() {
+    in_system(async {
+        let house = House::open(1, 0).await;
+        house
+            .change_setup(|setup| {
+                setup.passes[0].hall = "Red".into();
+                setup.passes[0].visits = 2;
+            })
+            .await;
+        let days = house.plan(RED, "", [50, 24 * 60, 48 * 60]).await;
+        let (sale, _) = house.sell(1, TicketOrder::Pass("Studio club".into())).await;
+        house.agree().await;
+
+        let book =
+            async |seat| house.office(1).ask::<()>(&TicketRequest::BookVisit { pass: first_ticket(&sale), seat }).await;
+        assert_eq!(book((days[0], 4)).await, Ok(()));
+        assert_eq!(book((days[1], 4)).await, Ok(()));
+        assert_eq!(book((days[2], 4)).await, Err(TicketError::PassUsedUp));
+        assert_eq!(book((days[0], 5)).await, Err(TicketError::PassUsedUp));
+        assert_eq!(book((days[1], 4)).await, Ok(()), "the same seat again takes no visit");
+        house.close().await;
+    });
+}
