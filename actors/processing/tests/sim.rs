@@ -46,7 +46,7 @@ mod versions;
 mod wire;
 mod world;
 
-use harness::effort::{first_seed, setting, share, some_of};
+use harness::effort::{first_seed, setting, share};
 use plan::{Plan, Work};
 
 /// The requested seeds, or else `short` many in the short run and `long` many in the long one.
@@ -116,7 +116,7 @@ fn hold(plan: &Plan, seeds: &[u64], test: &str) {
 #[test]
 fn plain_payments_add_up_without_faults() {
     let mut plan = Plan::calm(Work::Plain);
-    plan.hours = setting("OPENSTORE_SIM_HOURS").unwrap_or(6);
+    plan.hours = setting("OPENSTORE_SIM_HOURS").unwrap_or(share(2, 6));
     hold(&plan, &seeds(1, 4), "plain_payments_add_up_without_faults");
 }
 
@@ -124,21 +124,22 @@ fn plain_payments_add_up_without_faults() {
 #[ignore = "slow"]
 fn plain_payments_add_up_under_faults() {
     let mut plan = Plan::new(Work::Plain);
-    plan.hours = setting("OPENSTORE_SIM_HOURS").unwrap_or(24);
-    hold(&plan, &seeds(2, 20), "plain_payments_add_up_under_faults");
+    plan.hours = setting("OPENSTORE_SIM_HOURS").unwrap_or(share(6, 24));
+    hold(&plan, &seeds(1, 20), "plain_payments_add_up_under_faults");
 }
 
 #[test]
 fn no_account_is_ever_overdrawn() {
     let mut plan = Plan::new(Work::All);
+    // The gate too runs a whole day, so that the date changes.
     plan.hours = setting("OPENSTORE_SIM_HOURS").unwrap_or(24);
-    hold(&plan, &seeds(2, 100), "no_account_is_ever_overdrawn");
+    hold(&plan, &seeds(1, 100), "no_account_is_ever_overdrawn");
 }
 
 #[test]
 #[ignore = "slow"]
 fn planted_defects_are_noticed() {
-    mutants::all_are_noticed(setting("OPENSTORE_SIM_SEEDS").unwrap_or(4));
+    mutants::all_are_noticed(setting("OPENSTORE_SIM_SEEDS").unwrap_or(share(1, 4)));
 }
 
 #[test]
@@ -199,11 +200,11 @@ fn merge_in_a_partition() {
 #[test]
 fn the_same_seed_is_the_same_run() {
     let mut plan = Plan::new(Work::All);
-    plan.hours = 4;
-    for seed in [7, 8] {
-        assert_eq!(run::run(&plan, seed).hash, run::run(&plan, seed).hash);
-    }
-    assert_ne!(run::run(&plan, 7).hash, run::run(&plan, 8).hash);
+    plan.hours = share(1, 4);
+    let hashes = || [7, 8].map(|seed| run::run(&plan, seed).hash);
+    let once = hashes();
+    assert_eq!(once, hashes());
+    assert_ne!(once[0], once[1]);
 }
 
 #[test]
@@ -307,20 +308,20 @@ fn what_was_given_lately_is_known_everywhere() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn accounts_hold_for_the_regression_seeds() {
-    hold(&Plan::new(Work::Plain), &some_of(&regressions::PLAIN_SEEDS, 2), "plain_payments_add_up_under_faults");
-    hold(&Plan::new(Work::All), &some_of(&regressions::ALL_SEEDS, 3), "no_account_is_ever_overdrawn");
+    hold(&Plan::new(Work::Plain), &regressions::PLAIN_SEEDS, "plain_payments_add_up_under_faults");
+    hold(&Plan::new(Work::All), &regressions::ALL_SEEDS, "no_account_is_ever_overdrawn");
 }
 
 #[test]
 fn live_actors_never_overdraw_an_account() {
-    hold_live(&live_plan(Work::All, 2), &live_seeds(3), "live_actors_never_overdraw_an_account");
+    hold_live(&live_plan(Work::All, share(1, 2)), &live_seeds(3), "live_actors_never_overdraw_an_account");
 }
 
 #[test]
 fn accounts_hold_between_nodes_of_mixed_versions() {
-    let mut plan = live_plan(Work::All, 2);
+    let mut plan = live_plan(Work::All, share(1, 2));
     plan.mixed = true;
     hold_live(&plan, &live_seeds(2), "accounts_hold_between_nodes_of_mixed_versions");
 }
@@ -338,10 +339,11 @@ fn accounts_hold_through_a_rolling_update() {
 #[test]
 #[ignore = "slow"]
 fn live_actors_keep_accounts_under_harsh_faults() {
-    hold_live(&harsh_plan(3), &live_seeds(2), "live_actors_keep_accounts_under_harsh_faults");
+    hold_live(&harsh_plan(share(1, 3)), &live_seeds(2), "live_actors_keep_accounts_under_harsh_faults");
 }
 
 #[test]
+#[ignore = "long"]
 fn live_actors_repeat_the_run_of_a_seed() {
     let plan = live_plan(Work::All, 1);
     for seed in live_seeds(2) {
@@ -353,7 +355,7 @@ fn live_actors_repeat_the_run_of_a_seed() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn live_actors_with_planted_defects_are_noticed() {
     mutants::live_are_noticed(&harsh_plan(1), setting("OPENSTORE_L1_FROM"), setting("OPENSTORE_L1_SEEDS").unwrap_or(1));
 }

@@ -28,7 +28,6 @@ const QUICK: LabelScaleTiming = LabelScaleTiming {
     poll: Duration::from_millis(10),
     clear: Duration::from_secs(20),
 };
-const GOODS: u32 = 2000;
 
 /// A driver with its simulator. The name is that of the protocol.
 struct Pair {
@@ -106,10 +105,12 @@ fn stored(pair: &Pair) -> Vec<ScaleItem> {
 
 #[tokio::test]
 async fn two_thousand_goods_are_uploaded_changed_deleted_and_read_back() {
+    // A file holds 200 articles, so even the third that is deleted fills more than one.
+    let count: u32 = harness::effort::share(610, 2000);
     for mut pair in pairs(4000) {
         let name = pair.name;
         pair.driver.status().await.expect(name);
-        let mut items = goods(&*pair.driver, GOODS);
+        let mut items = goods(&*pair.driver, count);
         assert_eq!(pair.driver.upload(&items).await, Ok(items.len()), "{name}");
         assert_eq!(stored(&pair), kept(&*pair.driver, &items), "{name}");
 
@@ -132,7 +133,7 @@ async fn two_thousand_goods_are_uploaded_changed_deleted_and_read_back() {
             for item in items.iter().step_by(97) {
                 assert_eq!(pair.driver.read_back(item.plu).await, Ok(Some(pair.driver.as_stored(item))), "{name}");
             }
-            assert_eq!(pair.driver.read_back(GOODS + 1).await, Ok(None), "{name}");
+            assert_eq!(pair.driver.read_back(count + 1).await, Ok(None), "{name}");
         }
         assert_eq!(pair.driver.clear().await, Ok(()), "{name}");
         assert_eq!(pair.scale.count(), 0, "{name}");

@@ -69,6 +69,7 @@ enum Damage {
     },
 }
 
+#[derive(Clone)]
 struct Line {
     asked: Vec<u8>,
     answer: Vec<u8>,
@@ -76,6 +77,7 @@ struct Line {
 }
 
 /// The device: it gives the recorded answers, also when it is asked again.
+#[derive(Clone)]
 struct Tape {
     lines: Vec<Line>,
     damage: Damage,
@@ -167,10 +169,10 @@ struct Shown {
 }
 
 impl Exchange {
-    fn run(&self, damage: Damage) -> Shown {
+    fn run(&self, recorded: &Tape, damage: Damage) -> Shown {
         let runtime =
             tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build().expect("a runtime");
-        let tape = Arc::new(Mutex::new(Tape::new(self.script, damage)));
+        let tape = Arc::new(Mutex::new(Tape { damage, ..recorded.clone() }));
         let served = tape.clone();
         let connector: Connector = Arc::new(move || {
             let (host, device) = port::memory();
@@ -200,21 +202,21 @@ impl Exchange {
         let in_order: Vec<usize> = (0..lines.lines.len()).collect();
         let lengths = lines.lengths();
 
-        let clean = self.run(Damage::None);
+        let clean = self.run(&lines, Damage::None);
         assert_eq!((clean.says.as_str(), &clean.strange[..]), (self.says, &[][..]), "{name}");
         assert_eq!(clean.said, in_order, "{name}");
 
         for (answer, length) in lengths.iter().enumerate() {
             for at in 1..*length {
-                let cut = self.run(Damage::Cut { answer, at });
+                let cut = self.run(&lines, Damage::Cut { answer, at });
                 assert_eq!((cut.says.as_str(), cut.said), (self.says, in_order.clone()), "{name}: {answer} at {at}");
             }
-            let noisy = self.run(Damage::Noise { answer }).says;
+            let noisy = self.run(&lines, Damage::Noise { answer }).says;
             let is_expected = noisy == self.says || self.in_doubt == Some(&noisy);
             assert!(is_expected, "{name} with noise before answer {answer}: {noisy}");
         }
 
-        let silences = (0..lengths.len()).map(|answer| self.run(Damage::Silence { answer }));
+        let silences = (0..lengths.len()).map(|answer| self.run(&lines, Damage::Silence { answer }));
         let silences: Vec<Shown> = silences.collect();
         let says: Vec<&str> = silences.iter().map(|shown| shown.says.as_str()).collect();
         assert_eq!(says, self.silent, "{name} with silence");
@@ -223,7 +225,7 @@ impl Exchange {
         }
 
         if let Some((from_end, says)) = self.spoilt {
-            assert_eq!(self.run(Damage::Spoil { from_end }).says, says, "{name} with wrong checksums");
+            assert_eq!(self.run(&lines, Damage::Spoil { from_end }).says, says, "{name} with wrong checksums");
         }
     }
 }

@@ -23,7 +23,7 @@ Code,Name,Price,Unit,Sales Tax
 ";
 
 #[test]
-#[ignore = "needs Chromium and its driver"]
+#[ignore = "long; needs Chromium and its driver"]
 fn a_new_york_grocery_opens_and_adds_a_till_and_a_store() {
     in_system(async {
         let mut shop = NewShop::claim().await;
@@ -78,7 +78,7 @@ fn a_new_york_grocery_opens_and_adds_a_till_and_a_store() {
 }
 
 #[test]
-#[ignore = "needs Chromium and its driver"]
+#[ignore = "long; needs Chromium and its driver"]
 fn a_london_cafe_opens() {
     in_system(async {
         let mut shop = NewShop::claim().await;
@@ -111,7 +111,7 @@ fn a_london_cafe_opens() {
 }
 
 #[test]
-#[ignore = "needs Chromium and its driver"]
+#[ignore = "long; needs Chromium and its driver"]
 fn an_irish_cinema_opens() {
     in_system(async {
         let mut shop = NewShop::claim().await;

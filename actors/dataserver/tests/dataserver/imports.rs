@@ -190,19 +190,20 @@ async fn in_a_plain_file_the_point_is_decimal() {
 
 #[tokio::test]
 async fn a_large_file_with_scattered_codes_loses_no_row_and_still_names_its_bad_lines() {
-    const ROWS: u64 = 50_000;
+    // The first 20,000 rows keep their order, and the rest are sorted and written in blocks of 2,000.
+    let rows: u64 = harness::effort::share(25_000, 50_000);
     // The factor has no divisor in common with the number of rows, so each code comes once.
-    let row = |line: u64| format!("C{0:05},Goods {0},{1},10\n", line * 7_919 % ROWS, line * 7_919 % ROWS + 1);
-    let file = format!("code,name,price,vat\n{}", String::from_iter((0..ROWS).map(row)));
+    let row = |line: u64| format!("C{0:05},Goods {0},{1},10\n", line * 7_919 % rows, line * 7_919 % rows + 1);
+    let file = format!("code,name,price,vat\n{}", String::from_iter((0..rows).map(row)));
     at_hq(async |hq| {
         let refused = hq.import(format!("{file}X,Odd,cheap,10\nC00001,Twice,5,10\n").as_bytes(), false).await;
         let bad = Vec::from_iter(refused.bad.iter().map(ToString::to_string));
         assert_eq!(bad.len(), 2);
-        for line in [ROWS + 2, ROWS + 3] {
+        for line in [rows + 2, rows + 3] {
             assert!(bad.iter().any(|sentence| sentence.starts_with(&format!("items.csv:{line} "))), "{bad:?}");
         }
 
-        assert_eq!(hq.load(&file).await.changed, ROWS);
+        assert_eq!(hq.load(&file).await.changed, rows);
         let first = hq.items().await;
         assert!(first.len() > 10);
         for (item, number) in first.iter().zip(0..) {

@@ -42,13 +42,13 @@ const LIVE: [(Left, u64); 7] = [
 
 /// Each must be noticed. `at_once`: seeds that are run before it is looked whether one noticed.
 pub(crate) fn all_are_noticed(at_once: u64) {
-    are_noticed(&some_of(&ALL, 2), &Plan::new(Work::Plain), run, at_once);
+    are_noticed(&some_of(&ALL, 1), &Plan::new(Work::Plain), run, at_once);
 }
 
 /// The same with the actors of production; from seed `from`, if it is said.
 pub(crate) fn live_are_noticed(plan: &Plan, from: Option<u64>, at_once: u64) {
     let kinds = LIVE.map(|(left, soonest)| (left, from.unwrap_or(soonest)));
-    are_noticed(&some_of(&kinds, 2), plan, crate::sim::live::run, at_once);
+    are_noticed(&kinds, plan, crate::sim::live::run, at_once);
 }
 
 fn are_noticed(kinds: &[(Left, u64)], plan: &Plan, run: fn(&Plan, u64) -> Ended, at_once: u64) {

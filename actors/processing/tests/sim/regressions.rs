@@ -10,7 +10,7 @@ use crate::sim::plan::{Plan, Work};
 use crate::sim::scenarios::script;
 use crate::sim::world::{Event, HOUR_MS, MINUTE_MS, SECOND_MS, World};
 
-/// Once failed: a few of them in the short run, all in the long one.
+/// These seeds once failed.
 pub(crate) const PLAIN_SEEDS: [u64; 8] = [1, 2, 4, 5, 10, 11, 12, 20];
 pub(crate) const ALL_SEEDS: [u64; 13] =
     [2080, 2209, 2276, 2291, 2414, 2982, 3192, 4271, 5065, 10188, 10733, 20453, 20704];

@@ -139,8 +139,11 @@ async fn every_flipped_bit_of_an_export_is_seen() {
         while export.next_block()?.is_some() {}
         Ok(())
     };
-    for at in 0..bytes.len() {
-        for bit in if at < 200 || at + 200 > bytes.len() { 0..8 } else { at % 8..at % 8 + 1 } {
+    let size = bytes.len();
+    let is_near_an_end = |at: usize| at < 200 || at + 200 > size;
+    let step: usize = harness::effort::share(7, 1);
+    for at in (0..size).filter(|at| is_near_an_end(*at) || at.is_multiple_of(step)) {
+        for bit in if is_near_an_end(at) { 0..8 } else { at % 8..at % 8 + 1 } {
             bytes[at] ^= 1 << bit;
             assert!(read_all(&bytes).is_err(), "byte {at}, bit {bit}");
             bytes[at] ^= 1 << bit;

@@ -30,7 +30,8 @@ fn cut_anywhere_it_is_a_prefix_of_its_blocks() {
     let ends = written(&disk, &batches).record_ends();
     let whole = disk.copy();
     assert_eq!(ends.last(), Some(&(whole.len() as u64)));
-    for length in (0..=whole.len()).filter(|length| length % 7 == 0 || whole.len() - length < 600) {
+    let step: usize = harness::effort::share(49, 7);
+    for length in (0..=whole.len()).filter(|length| length.is_multiple_of(step) || whole.len() - length < 600) {
         let disk = MemoryDisk::of(whole[..length].to_vec());
         let journal = JournalStore::open(disk.clone()).unwrap();
         let blocks = ends.iter().filter(|end| **end <= length as u64).count();

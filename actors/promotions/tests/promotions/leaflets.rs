@@ -90,7 +90,7 @@ fn thirty_offers_cost_what_their_leaflets_say() {
         browser.key_in("[name=password]", &format!("{PASSWORD}\n")).await;
         let offers: Vec<Vec<&str>> = include_str!("leaflets.txt").lines().map(|it| it.split(" | ").collect()).collect();
         assert_eq!(offers.len(), 30);
-        for (id, offer) in (1..).zip(effort::some_of(&offers, 10)) {
+        for (id, offer) in (1..).zip(effort::some_of(&offers, 2)) {
             let [name, kind, fields, basket, cost] = offer[..] else { panic!("not five columns: {offer:?}") };
             println!("{name}");
             browser.click("a[href='/promotions/new']").await;

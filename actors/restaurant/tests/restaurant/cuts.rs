@@ -142,7 +142,7 @@ async fn one_ticket(cafe: &Cafe, cable: &Cable, station: usize, offset: usize) -
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn a_ticket_cut_at_any_byte_is_printed_again_and_marked() {
     let doubles = in_system(cut_at((0..=BYTES).collect(), Cut::PowerCycle, "escpos-epson"));
     assert!((1..BYTES - 600).contains(&doubles), "the last cuts, and only those, lie behind the ticket: {doubles}");

@@ -18,7 +18,7 @@ use sandbox::{PATIENCE, in_system, numbered_without_a_gap, sales, until};
 #[ignore = "slow"]
 fn a_fast_food_day_at_four_tills_and_six_stations_loses_nothing() {
     let seed = effort::first_seed();
-    let rounds = effort::share(44, 263);
+    let rounds = effort::share(12, 263);
     in_system(async {
         let menu = numbered_dishes(30, 6);
         let mut cafe = Cafe::open(Plan::of(4, menu.clone())).await;

@@ -18,14 +18,15 @@ use sandbox::program::{Program, free_port};
 use sandbox::visitor::{PASSWORD, Visitor};
 use sandbox::{in_system, until};
 
-const TICKETS: usize = 200;
-const KILLS: usize = 20;
 const TOKEN: &str = "token-of-the-print-server";
 
 #[test]
 #[ignore = "slow"]
 fn a_print_server_killed_twenty_times_accounts_for_two_hundred_tickets() {
     let seed = effort::first_seed();
+    // Even in the gate, more tickets wait than the 30 that the board lists.
+    let tickets: usize = effort::share(60, 200);
+    let kills: usize = effort::share(4, 20);
     in_system(async {
         let port = free_port();
         let mut random = StdRng::seed_from_u64(seed);
@@ -33,7 +34,7 @@ fn a_print_server_killed_twenty_times_accounts_for_two_hundred_tickets() {
         let remote =
             print::remote::PrintSettings { server: Some(at.clone()), token: TOKEN.to_owned(), admin_password: None };
         let sections = ConfigSections::default().with(remote);
-        let plan = Plan::of(1, numbered_dishes(TICKETS as u32, 1));
+        let plan = Plan::of(1, numbered_dishes(tickets as u32, 1));
         let cafe = Cafe::open(Plan { stations: Vec::new(), clock: Clock::system(), sections, ..plan }).await;
         cafe.sees(1, "that no print server answers", |view| view.kitchen.is_silent).await;
 
@@ -57,21 +58,21 @@ fn a_print_server_killed_twenty_times_accounts_for_two_hundred_tickets() {
             harness::http_client().post(format!("{at}/api/v1/print/deliver")).bearer_auth("another-token-0123456789");
         assert_eq!(stranger.send().await.expect("an answer").status(), 401);
 
-        for dish in 0..TICKETS {
+        for dish in 0..tickets {
             cafe.send(1, cafe.seat(1, &(dish / 10 + 1).to_string()).await, &[&dish.to_string()]).await;
         }
-        cafe.sees(1, "all tickets waiting", |view| view.kitchen.board.flagged_count == TICKETS).await;
+        cafe.sees(1, "all tickets waiting", |view| view.kitchen.board.flagged_count == tickets).await;
 
         // Slow answers make it likely that a kill falls between the paper and its proof.
         printer.set_fault(InjectedFault::Slow(Duration::from_millis(5)));
-        for _ in 0..KILLS {
+        for _ in 0..kills {
             let before = printer.paper().len();
             until("printing goes on", async || (printer.paper().len() > before).then_some(())).await;
             tokio::time::sleep(Duration::from_millis(random.random_range(0..100))).await;
             server.kill();
             server = start();
         }
-        assert!(copies(&printer).len() < TICKETS + KILLS, "seed {seed}: the last kill came too late");
+        assert!(copies(&printer).len() < tickets + kills, "seed {seed}: the last kill came too late");
         printer.set_fault(InjectedFault::None);
 
         let states = until("every ticket is confirmed or flagged", async || {
@@ -88,7 +89,7 @@ fn a_print_server_killed_twenty_times_accounts_for_two_hundred_tickets() {
         .await;
         let paper = copies(&printer);
         let whole = portions(paper.iter().filter(|copy| copy.is_whole));
-        assert_eq!(states.len(), TICKETS);
+        assert_eq!(states.len(), tickets);
         for (dish, state) in &states {
             assert!(
                 state.is_flagged() || whole.contains_key(dish),
@@ -99,7 +100,7 @@ fn a_print_server_killed_twenty_times_accounts_for_two_hundred_tickets() {
         assert!(unmarked.values().all(|count| *count == 1), "seed {seed}: {unmarked:?}");
         let flagged = states.values().filter(|it| it.is_flagged()).count();
         let repeats = paper.iter().filter(|it| it.is_repeat).count();
-        assert!(repeats + flagged <= KILLS, "seed {seed}: a kill puts one ticket in doubt");
+        assert!(repeats + flagged <= kills, "seed {seed}: a kill puts one ticket in doubt");
         println!("{} on paper, {flagged} flagged, {repeats} marked repeats", whole.len());
         cafe.close().await;
     });

@@ -125,7 +125,7 @@ impl BalanceTrial {
         set_line(&mut self.shop, false).await;
         let backup = ServerBackup::take(&mut self.shop, BackedUpServer::HeadOffice).await;
         let backed_up = self.known.clone();
-        for _ in 0..STEPS_IN_ROUND {
+        for _ in 0..harness::effort::share(15, STEPS_IN_ROUND) {
             if self.random.random_range(0..5) == 0 {
                 self.receive_at_store().await;
             }
@@ -155,7 +155,7 @@ fn on_every_day_the_balance_is_invoices_less_payments_less_credits_through_cuts_
         let random = StdRng::seed_from_u64(harness::effort::first_seed());
         let mut trial = BalanceTrial { shop, admin, local, random, known: Vec::new(), waiting: Vec::new() };
         crate::stock::debts::give_terms(&trial.stock(), 14).await;
-        for round in 0..ROUNDS {
+        for round in 0..harness::effort::share(3, ROUNDS) {
             trial.round(round % 3 == 1).await;
         }
         assert!(trial.known.iter().any(|entry| matches!(entry.source, EntrySource::HandedIn)));

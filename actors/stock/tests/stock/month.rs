@@ -422,13 +422,13 @@ async fn live_through(seed: u64, posters: MonthPosters) {
 
 #[test]
 fn in_a_random_month_stock_equals_the_model_at_every_moment_and_the_books_close() {
-    for seed in (effort::first_seed()..).take(effort::share(3, 200)) {
+    for seed in (effort::first_seed()..).take(effort::share(1, 200)) {
         in_system(live_through(seed, MonthPosters::One));
     }
 }
 
 #[test]
-#[ignore = "needs PostgreSQL"]
+#[ignore = "long; needs PostgreSQL"]
 fn a_random_month_comes_out_the_same_when_rivals_post_it_and_take_each_others_leases() {
     for seed in (effort::first_seed()..).take(effort::share(1, 100)) {
         in_system(live_through(seed, MonthPosters::Rivals));

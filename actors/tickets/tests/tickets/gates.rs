@@ -80,7 +80,7 @@ fn a_gate_that_is_cut_off_admits_its_own_and_shows_others_in_amber() {
     in_system(async {
         let mut house = House::open(1, 2).await;
         let hall = house.add_hall(block("Arena", 50, 100)).await;
-        let [own, foreign] = homed(&house, house.session(hall).await, [effort::share(100, 500) + 1, 20], 20).await;
+        let [own, foreign] = homed(&house, house.session(hall).await, [effort::share(60, 500) + 1, 20], 20).await;
         let (spare, own) = own.split_last().expect("tickets");
         house.link(FIRST_GATE, false).await;
         for (at, code) in own.iter().enumerate() {

@@ -20,7 +20,7 @@ use tickets::venue::bookings::Booking;
 use tickets::wire::{BookingRequest, TicketRequest};
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn fifty_tills_sell_a_hall_out_also_through_a_bad_line_and_three_kills() {
     in_system(async {
         let mut house = House::open(TILLS, 0).await;

@@ -188,7 +188,7 @@ fn a_pass_gets_its_holder_and_seat_and_a_season_its_sessions() {
 }
 
 #[test]
-#[ignore = "needs Chromium, its driver, and AXE_SCRIPT, the path of axe.min.js"]
+#[ignore = "long; needs Chromium, its driver, and AXE_SCRIPT, the path of axe.min.js"]
 fn a_free_ticket_needs_a_supervisor_and_an_arena_sells_without_the_server() {
     in_system(async {
         let mut office = TouchHouse::open(1).await;

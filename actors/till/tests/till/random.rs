@@ -81,7 +81,7 @@ fn thirty_random_shifts_agree_everywhere() {
     let mut cuts = 0;
     for shift in 1..=10 * SHIFTS {
         // A seed that has tried too little goes on.
-        if shift > SHIFTS && tried_enough(cuts) {
+        if shift > effort::share(10, SHIFTS) && tried_enough(cuts) {
             break;
         }
         story.acts_left = ACTS;

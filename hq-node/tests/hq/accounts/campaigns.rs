@@ -20,7 +20,7 @@ async fn until<T: PartialEq + std::fmt::Debug + Send + 'static>(
         let seen = office.node.accounts().ask(Vec::new(), move |root, _| look(root)).await.unwrap();
         if seen == expected { Ok(()) } else { Err(format!("{seen:?}")) }
     };
-    harness::eventually(&format!("{expected:?}"), TIMEOUT, Duration::ZERO, reached).await;
+    harness::eventually(&format!("{expected:?}"), TIMEOUT, Duration::from_millis(50), reached).await;
 }
 
 fn programme(budget: &str, rest: &str) -> String {

@@ -45,7 +45,7 @@ async fn until(office: &Office, number: &str, tier: &str) {
         let has = office.node.accounts().ask(Vec::new(), whose).await.unwrap();
         if has == tier { Ok(()) } else { Err(format!("tier {has:?}")) }
     };
-    harness::eventually(&format!("customer {number} in tier {tier:?}"), TIMEOUT, Duration::ZERO, look).await;
+    harness::eventually(&format!("customer {number} in tier {tier:?}"), TIMEOUT, Duration::from_millis(50), look).await;
 }
 
 fn at(office: &Office, on: &str) {

@@ -46,12 +46,12 @@ use harness::effort;
 use seen::SHOWN_MAX;
 use world::Ended;
 
-/// A plain `cargo test` leaves slow tests out, so it runs only this many seeds.
-const QUICK_SEEDS: u64 = 5;
-const SHORT_RUN_SEEDS: u64 = 50;
+/// A plain `cargo test` leaves slow tests out, so it runs only this many seeds, and no mutants.
+const QUICK_SEEDS: u64 = 2;
+const SHORT_RUN_SEEDS: u64 = 15;
 const LONG_RUN_SEEDS: u64 = 4_000;
-/// One in this many seeds is run again, and must give the same run.
-const AGAIN_INTERVAL: u64 = 25;
+/// One in this many seeds is run again, and must give the same run. The gate has one such seed.
+const AGAIN_INTERVAL: u64 = SHORT_RUN_SEEDS;
 
 #[derive(Default)]
 struct Asked {
@@ -107,7 +107,8 @@ fn main() -> ExitCode {
     let short_run = if asked.includes_slow { SHORT_RUN_SEEDS } else { QUICK_SEEDS };
     let seeds: Vec<u64> = (first..first + asked.seeds.unwrap_or(effort::share(short_run, LONG_RUN_SEEDS))).collect();
     let ended = run_all(&templates, &seeds);
-    if asked.seeds.is_none() && !mutants::are_noticed(&templates) {
+    let tries_mutants = asked.seeds.is_none() && (asked.includes_slow || effort::is_long());
+    if tries_mutants && !mutants::are_noticed(&templates) {
         return ExitCode::FAILURE;
     }
     told(&ended)

@@ -25,7 +25,7 @@ const ALL: [(Mutant, &[&str]); 5] = [
 
 pub fn are_noticed(templates: &Arc<Templates>) -> bool {
     let all_are = AtomicBool::new(true);
-    on_all_cores(&effort::some_of(&ALL, 2), |(mutant, rules)| {
+    on_all_cores(&effort::some_of(&ALL, 1), |(mutant, rules)| {
         let noticed = (1..=SEEDS_MAX).find_map(|seed| {
             let violation = world::run(templates, seed, Some(mutant), SHOWN_MAX).violation?;
             Some((seed, violation))

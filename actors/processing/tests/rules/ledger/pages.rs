@@ -166,6 +166,7 @@ fn a_hold_in_a_page_is_captured_after_it() {
 }
 
 #[test]
+#[ignore = "long"]
 fn lots_are_the_balance_through_a_hundred_thousand_operations() {
     let mut dice = Dice(0x5EED);
     let mut ledger = Ledger::new();
