@@ -39,6 +39,7 @@ fn the_venue_sells_tickets_and_admits_guests() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_country_has_its_own_devices_and_its_books_agree() {
     let folder = tempfile::tempdir().unwrap();
     let mut demo = std::process::Command::new(sandbox::program::binary("store-node"));

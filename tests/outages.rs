@@ -112,16 +112,17 @@ fn spread(times: &mut [Duration]) -> (Duration, Duration) {
 #[test]
 #[ignore = "slow"]
 fn three_days_without_a_server_are_delivered_in_order_while_the_tills_sell() {
-    const TILLS: [TillId; 3] = [TillId(1), TillId(2), TillId(3)];
     const DAYS: u32 = 3;
-    const RECEIPTS: u64 = 400;
     /// Receipts for measuring the speed without a backlog.
     const BEFORE: usize = 30;
+    let numbers = Vec::from_iter((1..=effort::share(1, 3)).map(TillId));
+    // Even the shorter backlog of a till is more than a batch of 500 documents.
+    let daily_receipts: u64 = effort::share(170, 400);
     in_system(async {
         let folder = tempfile::tempdir().expect("a folder");
-        let mut chain = chain(&folder, &TILLS).await;
+        let mut chain = chain(&folder, &numbers).await;
         let mut tills = Vec::new();
-        for till in TILLS {
+        for &till in &numbers {
             chain.set_till_link(&store(), till, false).await.expect("the line is cut");
             tills.push(chain.commands(&store(), till).expect("a till"));
         }
@@ -129,10 +130,10 @@ fn three_days_without_a_server_are_delivered_in_order_while_the_tills_sell() {
             chain.set_time(None, morning(day));
             let works = async |till: &ActorRef<TillCommand>| {
                 give(till, open_shift()).await;
-                for _ in 0..RECEIPTS {
+                for _ in 0..daily_receipts {
                     give(till, receipt()).await;
                 }
-                give(till, close_shift(RECEIPTS)).await;
+                give(till, close_shift(daily_receipts)).await;
             };
             join_all(tills.iter().map(works)).await;
         }
@@ -142,14 +143,14 @@ fn three_days_without_a_server_are_delivered_in_order_while_the_tills_sell() {
         let alone = join_all(tills.iter().map(|till| sells(till, BEFORE, &stop))).await;
 
         let mut waiting = Vec::new();
-        for till in TILLS {
+        for &till in &numbers {
             let (sequence, _) = heads(&chain, &store(), till).await[0].expect("documents");
-            assert!(sequence >= u64::from(DAYS) * (RECEIPTS + 2));
+            assert!(sequence >= u64::from(DAYS) * (daily_receipts + 2));
             waiting.push((till, sequence));
         }
         stop.set(false);
         let begun = Instant::now();
-        for till in TILLS {
+        for &till in &numbers {
             chain.set_till_link(&store(), till, true).await.expect("the line is mended");
         }
         // Place 1 is the store, place 2 the head office: whether it has everything that waited.
@@ -174,12 +175,12 @@ fn three_days_without_a_server_are_delivered_in_order_while_the_tills_sell() {
         };
         let (during, (at_store, at_hq)) =
             tokio::join!(join_all(tills.iter().map(|till| sells(till, 1, &stop))), delivered);
-        let backlog = TILLS.len() as u64 * u64::from(DAYS) * RECEIPTS;
+        let backlog = numbers.len() as u64 * u64::from(DAYS) * daily_receipts;
         let sold_meanwhile: u64 = during.iter().map(|times| times.len() as u64).sum();
         let receipts = backlog + alone.iter().chain(&during).map(|times| times.len() as u64).sum::<u64>();
         let [alone, during] = [alone, during].map(|times| spread(&mut times.concat()));
         println!(
-            "{} documents of three tills: at the store in {at_store:?}, at the head office in {at_hq:?}; \
+            "{} documents: at the store in {at_store:?}, at the head office in {at_hq:?}; \
              a receipt takes {alone:?} alone and {during:?} meanwhile (half, 99 %), when {sold_meanwhile} were sold",
             waiting.iter().map(|(_, sequence)| sequence).sum::<u64>()
         );
@@ -221,7 +222,6 @@ fn death(random: &mut StdRng, actor_deaths: u64) -> Option<Death> {
 #[ignore = "slow"]
 fn everything_dies_at_random_and_no_receipt_is_lost_doubled_or_reordered() {
     const TILLS: [TillId; 2] = [TillId(1), TillId(2)];
-    const RECEIPTS: u64 = 150;
     let seed = effort::setting("OPENSTORE_CHAOS_SEED").unwrap_or_else(effort::first_seed);
     let mut random = StdRng::seed_from_u64(seed);
     println!("seed {seed}");
@@ -232,7 +232,8 @@ fn everything_dies_at_random_and_no_receipt_is_lost_doubled_or_reordered() {
             give(&chain.commands(&store(), till).expect("a till"), open_shift()).await;
         }
         let mut actor_deaths = 0;
-        for n in 0..RECEIPTS {
+        let mut receipts: u64 = 0;
+        while receipts < effort::share(70, 150) || actor_deaths == 0 {
             let till = TILLS[random.random_range(0..TILLS.len())];
             match death(&mut random, actor_deaths) {
                 Some(Death::Hq) => chain.crash_hq().await.expect("the head office is back"),
@@ -249,11 +250,12 @@ fn everything_dies_at_random_and_no_receipt_is_lost_doubled_or_reordered() {
                 None => {}
             }
             sale(&mut chain, till).await;
-            assert!(chain.next_sequence(&store(), till).await.is_ok(), "receipt {n}");
+            assert!(chain.next_sequence(&store(), till).await.is_ok(), "receipt {receipts}");
+            receipts += 1;
         }
-        agree(&mut chain, RECEIPTS).await;
+        agree(&mut chain, receipts).await;
         let documents = TILLS.map(|till| chain.emulator(&store(), till).expect("a device").documents().len() as u64);
-        assert_eq!(documents.iter().sum::<u64>(), RECEIPTS + TILLS.len() as u64, "one of each receipt and shift");
+        assert_eq!(documents.iter().sum::<u64>(), receipts + TILLS.len() as u64, "one of each receipt and shift");
         let tree = chain.till(&store(), TILLS[1]).expect("a till").node.inspect().await.expect("the tree");
         let actor = tree.children.iter().find(|child| child.path == "sales/till").expect("the till");
         assert!(actor_deaths > 0);

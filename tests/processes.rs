@@ -85,7 +85,7 @@ async fn dies_at(shop: &ProcessShop, number: TillId, step: SagaStep, tender: &st
 }
 
 /// How often each of the two servers is killed, in the short run and in the long one.
-const KILLS: (u64, u64) = (5, 20);
+const KILLS: (u64, u64) = (2, 20);
 
 #[test]
 #[ignore = "slow"]

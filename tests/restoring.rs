@@ -83,11 +83,11 @@ fn play_seeds(storage: Storage, count: u64) {
 #[test]
 #[ignore = "slow"]
 fn random_restores_on_sqlite() {
-    play_seeds(Storage::Files, effort::share(2, 200));
+    play_seeds(Storage::Files, effort::share(1, 200));
 }
 
 #[test]
-#[ignore = "needs OPENSTORE_TEST_POSTGRES"]
+#[ignore = "long; needs OPENSTORE_TEST_POSTGRES"]
 fn random_restores_on_postgres() {
     play_seeds(Storage::Postgres, effort::share(1, 20));
 }

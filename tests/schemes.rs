@@ -257,7 +257,7 @@ fn a_shop_in_one_process_is_refused_if_its_nodes_do_not_fit_together() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn the_demo_shows_every_scheme_and_its_back_offices_agree() {
     let demo = |arguments: &str, tills: usize, has_third_party: bool| {
         let folder = tempfile::tempdir().unwrap();

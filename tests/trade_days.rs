@@ -26,8 +26,14 @@ fn days_with_cut_links_and_killed_nodes_are_reported_to_the_penny() {
     days(effort::first_seed() + 1, Weather::Storm);
 }
 
-fn days(seed: u64, weather: Weather) {
-    let trade = trade::make(seed, 3, 6, 30, weather);
+fn days(first_seed: u64, weather: Weather) {
+    let make = |seed| (seed, trade::make(seed, effort::share(2, 3), 6, effort::share(6, 30), weather));
+    // A short storm may spare a kind of node, and then the next seed is taken.
+    let kills_all =
+        |script: &str| ["till", "store", "hq"].iter().all(|node| script.contains(&format!(r#""node":"{node}""#)));
+    let mut trades = (first_seed..).take(100).map(make);
+    let (seed, trade) =
+        trades.find(|(_, trade)| weather == Weather::Fine || kills_all(&trade.script)).expect("a script");
     in_system(async {
         let data = tempfile::tempdir().expect("a temporary folder");
         let (summary, _, mut runner) = run(data.path(), &trade.script).await;

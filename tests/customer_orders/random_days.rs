@@ -127,7 +127,7 @@ fn by_receipts(results: &[Value]) -> BTreeMap<String, SeenAtTills> {
 #[test]
 fn the_deposits_that_are_held_equal_the_payments_and_nothing_is_given_twice() {
     let first = effort::first_seed();
-    for seed in first..first + effort::share(2, 60) {
+    for seed in first..first + effort::share(1, 60) {
         in_system(async {
             let mut shop = Shop::open_on_server().await;
             let results = shop.try_run(&script(&mut StdRng::seed_from_u64(seed))).await;

@@ -1,11 +1,12 @@
 //! Follows the links of the three demos in a browser as wide as a phone. On one page of each kind, axe must find
 //! nothing, nothing may scroll sideways, and no label may be the key of a missing text. No page shows JSON, a UUID or
-//! a file of the manual. The languages take turns.
+//! a file of the manual. The long run checks each page in every language. In the short run the languages take turns,
+//! and axe sees a fixed share of the pages.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::path::Path;
-use std::time::Instant;
 
+use harness::effort;
 use sandbox::browser::Browser;
 use sandbox::management::between;
 use sandbox::program::{Program, binary};
@@ -15,6 +16,8 @@ use web::texts::Language;
 
 const PHONE_WIDTH: u32 = 390;
 const PAGES_MAX: usize = 300;
+/// In the short run axe sees one page in so many. This is no multiple of three, so that it sees every language.
+const AXE_STRIDE: usize = 7;
 /// These addresses lead to files, or to the operator's page with its own token.
 const NOT_PAGES: [&str; 7] = ["/api/", "/ops", "/export", "format=", "/personal-data", "/coupons", "/numbers"];
 const LINKS: &str = "[...document.links].filter((link) => link.origin == location.origin && !link.hasAttribute('download'))\
@@ -45,6 +48,7 @@ fn kind_of(address: &str) -> String {
 
 struct Crawl {
     browser: Browser,
+    axe: String,
     seen: BTreeSet<String>,
     findings: Vec<String>,
 }
@@ -54,10 +58,13 @@ impl Crawl {
         serde_json::from_value(self.browser.value(expression).await).expect("a list of texts")
     }
 
-    async fn check(&mut self, address: &str) {
-        let began = Instant::now();
-        let mut faults = self.texts(VIOLATIONS).await;
-        println!("{:5} ms {address}", began.elapsed().as_millis());
+    async fn check(&mut self, address: &str, language: &str) {
+        let mut faults = Vec::new();
+        if effort::is_long() || self.seen.len().is_multiple_of(AXE_STRIDE) {
+            // Merely loading axe is dear, so the other pages go without it.
+            self.browser.devtools("Runtime.evaluate", json!({ "expression": self.axe })).await;
+            faults.extend(self.texts(VIOLATIONS).await);
+        }
         faults.extend(self.texts(TEXT_KEYS).await.iter().map(|key| format!("{key} has no text")));
         faults.extend(self.texts(MACHINE_TEXT).await.iter().map(|text| format!("it shows {text}")));
         let width = self.browser.value("document.documentElement.scrollWidth").await;
@@ -68,12 +75,22 @@ impl Crawl {
         if status != 200 {
             faults.push(format!("its status is {status}"));
         }
-        self.findings.extend(faults.iter().map(|fault| format!("{address}: {fault}")));
+        self.findings.extend(faults.iter().map(|fault| format!("{address} in {language}: {fault}")));
+    }
+
+    async fn visit(&mut self, at: &str, address: &str) {
+        for turn in 0..effort::share(1, Language::ALL.len()) {
+            let language = Language::ALL[(self.seen.len() + turn) % Language::ALL.len()].code();
+            self.browser.value(&format!("document.cookie = 'language={language}; path=/'")).await;
+            self.browser.go(&format!("{at}{address}")).await;
+            self.check(address, language).await;
+        }
     }
 
     async fn site(&mut self, at: &str) {
+        // Only a page of the site can set the cookie of the language.
         self.browser.go(&format!("{at}/sign-in")).await;
-        self.check("/sign-in").await;
+        self.visit(at, "/sign-in").await;
         self.browser.key_in("[name=name]", "admin").await;
         self.browser.key_in("[name=password]", "openstore-demo\n").await;
         self.browser.holds("document.querySelector('.tabbar') !== null").await;
@@ -86,10 +103,7 @@ impl Crawl {
                 continue;
             }
             assert!(self.seen.len() < PAGES_MAX, "{:?}", self.seen);
-            let language = Language::ALL[self.seen.len() % Language::ALL.len()].code();
-            self.browser.value(&format!("document.cookie = 'language={language}; path=/'")).await;
-            self.browser.go(&format!("{at}{address}")).await;
-            self.check(&address).await;
+            self.visit(at, &address).await;
             waiting.extend(self.texts(LINKS).await);
         }
     }
@@ -119,9 +133,8 @@ fn every_kind_of_page_is_accessible_and_fits_a_phone() {
         let browser = Browser::open(folder.path()).await;
         let phone = json!({ "width": PHONE_WIDTH, "height": 800, "deviceScaleFactor": 1, "mobile": false });
         browser.devtools("Emulation.setDeviceMetricsOverride", phone).await;
-        browser.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": axe })).await;
 
-        let mut crawl = Crawl { browser, seen: BTreeSet::new(), findings: Vec::new() };
+        let mut crawl = Crawl { browser, axe, seen: BTreeSet::new(), findings: Vec::new() };
         for product in ["store", "service", "show"] {
             crawl.demo(product, folder.path()).await;
         }

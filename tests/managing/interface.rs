@@ -43,7 +43,7 @@ async fn is_as_described(admin: &Visitor, role: &str) {
     let token = between(&issued, "os_", "<").split([' ', '.']).next().expect("a token");
     let folder = tempfile::tempdir().expect("a folder");
     let seed = harness::effort::first_seed().to_string();
-    let examples = harness::effort::share("8", "200");
+    let examples = harness::effort::share("2", "200");
     let checks = "not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance";
     let mut command = Command::new(std::env::var("INTERFACE_PYTHON").expect("INTERFACE_PYTHON is set"));
     command.current_dir(folder.path()).args(["-c", "from schemathesis.cli import schemathesis; schemathesis()", "run"]);

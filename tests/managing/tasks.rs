@@ -165,8 +165,12 @@ fn each_role_answers_its_questions_in_three_clicks() {
         for role in EVERYBODY {
             user(&mut shop, role.as_str(), *role, if *role == StoreAdmin { &["S1"] } else { &[] }).await;
             sign_in(&browser, &at, role.as_str()).await;
-            for (_, steps, answer) in TASKS.iter().filter(|(roles, ..)| roles.contains(role)) {
-                carry_out(&browser, &at, steps, answer).await;
+            for (place, (roles, steps, answer)) in TASKS.iter().enumerate() {
+                // The short run asks each question once, and the roles take turns.
+                let has_turn = roles[(place + 1) % roles.len()] == *role;
+                if harness::effort::share(has_turn, roles.contains(role)) {
+                    carry_out(&browser, &at, steps, answer).await;
+                }
             }
         }
         sign_in(&browser, &at, "editor").await;

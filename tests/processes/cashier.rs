@@ -196,7 +196,11 @@ fn a_day_of_slips_and_slow_barcodes_ends_with_an_exact_drawer_in_every_language(
             day.a_badge_unlocks().await;
             day.end().await;
         };
-        tokio::join!(work(1, "en"), work(2, "ru"), work(3, "uk"));
+        if harness::effort::is_long() {
+            tokio::join!(work(1, "en"), work(2, "ru"), work(3, "uk"));
+        } else {
+            Box::pin(work(1, harness::effort::some_of(&["en", "ru", "uk"], 1)[0])).await;
+        }
     });
 }
 

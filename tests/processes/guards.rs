@@ -52,7 +52,7 @@ fn what_cannot_be_done_is_refused() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn the_longest_delivery_is_posted_within_five_times_its_size() {
     in_system(async {
         let shop = ProcessShop::prepare();

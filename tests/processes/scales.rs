@@ -9,7 +9,6 @@ use sandbox::{PATIENCE, eventually, in_system};
 use serde_json::json;
 
 const GOODS: u64 = 600;
-const DEATHS: u64 = 4;
 /// Scales of three manufacturers, over sockets.
 const KINDS: [&str; 3] = ["massak-vpm", "mertech", "cas-cl5000"];
 
@@ -39,7 +38,8 @@ fn a_store_server_that_is_killed_while_it_loads_scales_leaves_no_wrong_price() {
             "prefix": "22", "length": 13, "item": [2, 5], "value": [7, 5], "decimals": 3, "kind": "weight"
         }]);
         shop.put("barcode-rules", &rule).await;
-        for round in 0..DEATHS {
+        let deaths: u64 = harness::effort::share(2, 4);
+        for round in 0..deaths {
             shop.import(goods(round)).await;
             let new = |scale: &Emulator| {
                 scale.articles().iter().filter(|(number, now)| *now == price(*number, round)).count()
@@ -51,7 +51,7 @@ fn a_store_server_that_is_killed_while_it_loads_scales_leaves_no_wrong_price() {
             store.kill();
             store = shop.begin_store();
         }
-        let expected: Vec<(u64, String)> = (1..=GOODS).map(|number| (number, price(number, DEATHS - 1))).collect();
+        let expected: Vec<(u64, String)> = (1..=GOODS).map(|number| (number, price(number, deaths - 1))).collect();
         for scale in &scales {
             scale.fault("none");
             eventually(&format!("the prices of {}", scale.kind), PATIENCE, async || {

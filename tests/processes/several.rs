@@ -56,7 +56,9 @@ fn processes_killed_under_load_lose_and_double_nothing() {
         chain(&mut office).await;
         office.start("gate2", "gateway").await;
         let stores = Store::several(&office, "gate gate2", 6).await;
-        for name in ["one", "gate", "two", "gate2", "web", "one"] {
+        // The short run kills one process of each kind.
+        let victims = harness::effort::share("one gate web", "one gate two gate2 web one");
+        for name in victims.split(' ') {
             for store in &stores {
                 store.sell(15).await;
             }
@@ -231,7 +233,7 @@ fn what_nats_loses_in_the_middle_is_offered_again() {
 }
 
 #[test]
-#[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
+#[ignore = "long; needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
 fn a_database_of_one_transaction_a_second_fills_no_memory() {
     in_system(async {
         let mut office = HqCluster::open().await;

@@ -8,22 +8,24 @@ use demo::chain::Chain;
 use domain::ids::{ItemCode, StoreId, TillId};
 use domain::money::{Money, Price};
 use domain::vat::VatRate;
+use harness::effort;
 use messages::v1::catalogue::Item;
 use runtime::clock::Clock;
 use sandbox::{FIXTURE, in_system, options, parse};
 
-/// Goods whose prices change; each change is one delivery to the tills.
-const GOODS: usize = 10_000;
-/// How often the till dies while prices are being delivered.
-const DEATHS: i64 = 6;
 const PATIENCE: Duration = Duration::from_secs(60);
+
+/// So many prices change in one delivery, which is always more than a chunk of 2,000 rows.
+fn goods_count() -> usize {
+    effort::share(2_100, 10_000)
+}
 
 fn goods(price: i64) -> Vec<Item> {
     let make = |number: usize| {
         let code = ItemCode(format!("G{number:05}"));
         Item::new(code.clone(), code.0, Money::from_minor(price), VatRate::percent(22))
     };
-    (0..GOODS).map(make).collect()
+    (0..goods_count()).map(make).collect()
 }
 
 #[test]
@@ -37,9 +39,9 @@ fn a_till_that_dies_in_the_middle_of_a_price_change_has_the_old_or_the_new_price
         let mut chain = Chain::start(options(data.path(), clock)).await.expect("a chain");
         chain.put_items(goods(100)).await.expect("goods");
         chain.ensure_till(&store, till).await.expect("a till");
-        chain.settle_catalogue(&store, till, PATIENCE).await.expect("a catalogue");
+        first_load(&chain, &store, till).await;
         let mut seen = Vec::new();
-        for round in 1..=DEATHS {
+        for round in 1..=effort::share(2_i64, 6) {
             let price = 100 + round;
             chain.put_items(goods(price)).await.expect("prices");
             // The till dies a little later each time, somewhere in the delivery.
@@ -84,6 +86,19 @@ fn an_item_that_is_taken_off_sale_is_not_sold_within_five_seconds_or_after_recon
     });
 }
 
+/// A first load commits every chunk, and a busy node is sent smaller chunks on purpose. So only a load that stands still
+/// is a failure.
+async fn first_load(chain: &Chain, store: &StoreId, till: TillId) {
+    let versions = async || chain.till_status(store, till).await.expect("a status").datasets;
+    let mut before = versions().await;
+    while let Err(error) = chain.settle_catalogue(store, till, PATIENCE).await {
+        assert!(error.is::<tokio::time::error::Elapsed>(), "{error:#}");
+        let now = versions().await;
+        assert_ne!(now, before, "the catalogue stands still");
+        before = now;
+    }
+}
+
 async fn sold(chain: &Chain, store: &StoreId, till: TillId) -> Vec<&'static str> {
     let catalogue = &chain.till(store, till).expect("a till").catalogue;
     let mut sold = Vec::new();
@@ -97,8 +112,8 @@ async fn sold(chain: &Chain, store: &StoreId, till: TillId) -> Vec<&'static str>
 
 async fn prices(chain: &Chain, store: &StoreId, till: TillId) -> Vec<Price> {
     let catalogue = &chain.till(store, till).expect("a till").catalogue;
-    let mut prices = Vec::with_capacity(GOODS / 50);
-    for number in (0..GOODS).step_by(50) {
+    let mut prices = Vec::with_capacity(goods_count() / 50);
+    for number in (0..goods_count()).step_by(50) {
         let code = ItemCode(format!("G{number:05}"));
         prices.push(catalogue.by_code(&code).await.expect("a catalogue").expect("goods").price);
     }

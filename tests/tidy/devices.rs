@@ -20,6 +20,12 @@ fn without_spaces<'a>(lines: impl Iterator<Item = &'a str>) -> String {
 fn every_method_of_a_device_has_a_caller_in_the_product() {
     let is_program = |source: &&Source| !source.path.starts_with("devices/") && !source.path.contains("tests/");
     let programs = without_spaces(sources().iter().filter(is_program).flat_map(product_code));
+    let after_drivers = Vec::from_iter(
+        DRIVER_NAMES
+            .iter()
+            .flat_map(|name| programs.match_indices(*name))
+            .map(|(at, name)| &programs[at + name.len()..]),
+    );
 
     let mut checked = 0;
     let mut uncalled = Vec::new();
@@ -33,7 +39,8 @@ fn every_method_of_a_device_has_a_caller_in_the_product() {
             let provided_methods = without_spaces(body.iter().copied());
             for signature in body.iter().filter_map(|line| line.strip_prefix("    fn ")) {
                 let method = signature.split(['(', '<']).next().unwrap_or_default();
-                let is_called = DRIVER_NAMES.iter().any(|name| programs.contains(&format!("{name}.{method}(")));
+                let call = format!(".{method}(");
+                let is_called = after_drivers.iter().any(|code| code.starts_with(&call));
                 if !is_called && !provided_methods.contains(&format!("self.{method}(")) {
                     uncalled.push(format!("{}: {method}", source.path));
                 }

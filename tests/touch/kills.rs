@@ -14,7 +14,7 @@ const CARD: &str = "Card";
 const EXACT_CASH: &str = "89.90";
 
 #[test]
-#[ignore = "needs Chromium and its driver"]
+#[ignore = "long; needs Chromium and its driver"]
 fn a_till_that_is_killed_at_any_step_charges_once_and_its_screen_comes_back() {
     in_system(async {
         let shop = ProcessShop::prepare();

@@ -53,7 +53,7 @@ fn every_kind_of_touch_page_is_accessible_and_fits() {
         tablet.browser.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": axe })).await;
         let mut inspection = Inspection { tablet, pages: 0, findings: Vec::new() };
 
-        for (number, language) in (1..).map(TillId).zip(["en", "ru", "uk"]) {
+        for (number, language) in (1..).map(TillId).zip(harness::effort::some_of(&["en", "ru", "uk"], 1)) {
             let counter = Counter { language, ..shop.counter_with_card(number).await };
             let port = free_port();
             let _till = shop.touch_till(&counter, port, None).await;

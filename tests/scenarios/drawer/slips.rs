@@ -260,7 +260,7 @@ async fn shifts_at_a_till(has_terminal: bool, count: usize) -> Vec<(Slip, bool)>
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "long"]
 fn the_true_cause_is_among_the_first_three_for_four_slips_in_five() {
     in_system(async {
         let shifts = effort::share(12, 100);
