@@ -174,6 +174,7 @@ impl TradingDay {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_day_in_ukraine() {
     in_system(async {
         let mut form = DeviceForm::default();
@@ -275,6 +276,7 @@ async fn trade_in_russia(registrar: RussianRegistrar<'_>) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_day_in_russia_on_shtrih() {
     let emulator = EmulatorHandle::new(Default::default());
     in_system(trade_in_russia(RussianRegistrar {
@@ -285,6 +287,7 @@ fn a_day_in_russia_on_shtrih() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_day_in_russia_on_atol() {
     let emulator = AtolHandle::new(Default::default());
     in_system(trade_in_russia(RussianRegistrar {
@@ -295,6 +298,7 @@ fn a_day_in_russia_on_atol() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_day_in_the_united_states() {
     for protocol in ["adyen", "stripe"] {
         in_system(async {

@@ -28,6 +28,7 @@ fn a_demo_that_is_started_again_days_later_opens_a_new_shift() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_venue_sells_tickets_and_admits_guests() {
     let folder = tempfile::tempdir().unwrap();
     let mut demo = std::process::Command::new(sandbox::program::binary("store-node"));

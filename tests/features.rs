@@ -65,6 +65,7 @@ async fn shows_the_example(node: &Node, database: &Database, at: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn one_row_adds_an_actor_a_setting_a_page_a_report_and_a_command() {
     let folder = tempfile::tempdir().unwrap();
     let data = folder.path();

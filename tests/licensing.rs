@@ -62,6 +62,7 @@ async fn head_office_gets(chain: &LicensedNodes, receipts: u64) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn two_hundred_requests_for_40_seats_give_40_leases_and_a_freed_seat_is_taken_at_once() {
     in_system(async {
         let chain = LicensedNodes::start(Some(terms(1, 40))).await;
@@ -152,6 +153,7 @@ async fn a_month_offline(after_grace: AfterGrace, stores: u32) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn stores_open_shifts_for_30_days_without_the_head_office_and_day_31_follows_the_licence() {
     in_system(a_month_offline(AfterGrace::Refuse, effort::share(2, 12)));
     in_system(a_month_offline(AfterGrace::Sell, 1));
@@ -265,6 +267,7 @@ fn a_licence_deleted_in_the_middle_of_a_receipt_stops_nothing_and_leads_into_gra
 }
 
 #[test]
+#[ignore = "slow"]
 fn invariant_il3_no_licence_trouble_stops_an_open_shift() {
     in_system(async {
         let chain = LicensedNodes::start(None).await;

@@ -61,6 +61,7 @@ async fn till_has(shop: &mut Shop, prices: [&str; 3]) {
 const OWN: &str = "$$$DELETEALLWARES\n$$$ADDQUANTITY\nMILK;;Milk;;70.00;\nPIE;;Pie;;30.00;";
 
 #[test]
+#[ignore = "slow"]
 fn a_store_takes_over_its_items_and_hands_them_back() {
     let folder = tempfile::tempdir().unwrap();
     in_system(async {

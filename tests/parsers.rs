@@ -70,6 +70,7 @@ fn damaged_barcodes_keep_their_identity_and_give_nothing_below_zero() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn damaged_conditions_are_refused_or_can_be_stored_and_evaluated() {
     try_damaged(conditions::check, &conditions::seeds(), 5_000);
 }

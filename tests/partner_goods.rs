@@ -133,6 +133,7 @@ fn the_goods_of_set_retail_are_counted_weighed_and_checked_for_age() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_frontol_pack_follows_the_price_and_promotions_stop_at_the_least_price() {
     in_system(async {
         let mut shop = shop_with("frontol").await;

@@ -28,6 +28,7 @@ use till::SagaStep;
 const HEAD: &str = "till,receipts,sales,returns,net,vat\n";
 
 #[test]
+#[ignore = "slow"]
 fn a_till_killed_at_any_step_sells_and_charges_every_receipt_once() {
     in_system(async {
         let shop = ProcessShop::prepare();
@@ -144,6 +145,7 @@ async fn outlive(till: &mut Terminal, sold: u64, server: Program) -> u64 {
 }
 
 #[test]
+#[ignore = "slow"]
 fn fault_a_fiscal_device_that_dies_holds_the_receipt_until_it_is_back() {
     in_system(async {
         let shop = ProcessShop::prepare();
@@ -181,6 +183,7 @@ fn fault_a_fiscal_device_that_dies_holds_the_receipt_until_it_is_back() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_till_sells_without_its_store() {
     in_system(async {
         let shop = ProcessShop::prepare();

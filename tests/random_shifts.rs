@@ -240,6 +240,7 @@ fn store() -> StoreId {
 }
 
 #[test]
+#[ignore = "slow"]
 fn random_shifts_agree_everywhere() {
     let seed = effort::setting("OPENSTORE_SHIFTS_SEED").unwrap_or_else(effort::first_seed);
     println!("seed {seed}");

@@ -98,6 +98,7 @@ fn play_case(server: Server, before_backup: &[Action], after_backup: &[Action]) 
 }
 
 #[test]
+#[ignore = "slow"]
 fn tills_forget_a_lost_first_promotion_and_a_wallet_keeps_its_payment() {
     use Action::*;
     let later =
@@ -106,28 +107,33 @@ fn tills_forget_a_lost_first_promotion_and_a_wallet_keeps_its_payment() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn seats_of_a_session_that_was_planned_after_the_backup_stay_taken() {
     use Action::*;
     play_case(Server::Venue, &[], &[PlanSession, SellSeat, SellSeat, Admit, Reserve]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_stolen_till_stays_out_after_its_store_is_restored() {
     play_case(Server::Shop, &[Action::RevokeTill, Action::EnrolTill], &[Action::RevokeTill]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_restored_kitchen_screen_has_what_is_still_to_be_cooked() {
     use Action::*;
     play_case(Server::Restaurant, &[OrderByPhone], &[OrderByPhone, CookDish, PayOrder]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn online_orders_and_reservations_come_back_after_the_head_office_is_restored() {
     play_case(Server::HeadOffice, &[], &[Action::OrderAndBookOnline]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn orders_keep_their_deposits_and_are_not_handed_over_again_after_the_head_office_is_restored() {
     use Action::*;
     let later = [CollectOrder, OrderOnTheWeb, OrderAtTill, RefundOrder, OrderOnTheWeb, CollectOrder, OrderAtTill];

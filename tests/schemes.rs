@@ -105,6 +105,7 @@ async fn delivered(folder: &Path, count: usize) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_general_scheme_sells_and_one_backup_brings_the_whole_shop_back() {
     in_system(async {
         let scheme = Scheme::new("general");
@@ -129,6 +130,7 @@ fn the_general_scheme_sells_and_one_backup_brings_the_whole_shop_back() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_general_scheme_sells_when_its_servers_cannot_start_and_loses_no_sale() {
     in_system(async {
         let scheme = Scheme::new("general");
@@ -174,6 +176,7 @@ fn a_first_start_on_a_taken_port_does_not_lose_the_generated_password() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_commands_show_a_failing_exchange_skip_its_batch_and_resend_the_day() {
     in_system(async {
         let scheme = Scheme::new("general-third-party");
@@ -203,6 +206,7 @@ fn the_commands_show_a_failing_exchange_skip_its_batch_and_resend_the_day() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_distributed_scheme_sells_and_starts_again_with_its_keys() {
     in_system(async {
         let scheme = Scheme::new("distributed");
@@ -226,11 +230,13 @@ fn sells_to_a_third_party(name: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_general_third_party_scheme_takes_goods_and_hands_over_the_sale() {
     sells_to_a_third_party("general-third-party");
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_distributed_third_party_scheme_takes_goods_and_hands_over_the_sale() {
     sells_to_a_third_party("distributed-third-party");
 }

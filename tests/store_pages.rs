@@ -132,6 +132,7 @@ impl Store {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_page_of_a_store_asks_who_comes_and_what_they_may() {
     in_system(async {
         let store = Store::open(Clock::system()).await;

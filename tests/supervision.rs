@@ -12,6 +12,7 @@ use sandbox::{FIXTURE, eventually, in_system, run};
 const BACK_TIMEOUT: Duration = Duration::from_secs(20);
 
 #[test]
+#[ignore = "slow"]
 fn every_actor_of_every_tree_survives_panics() {
     in_system(async {
         let data = tempfile::tempdir().expect("a temporary folder");

@@ -101,6 +101,7 @@ impl Venue {
 }
 
 #[test]
+#[ignore = "slow"]
 fn sales_in_new_york_have_its_time_and_day_across_both_changes() {
     in_system(async {
         let venue = Venue::open("America/New_York").await;

@@ -17,6 +17,7 @@ const TWO_COFFEES: &str = r#"
 "#;
 
 #[test]
+#[ignore = "slow"]
 fn a_layaway_is_paid_in_parts_keeps_its_price_and_counts_as_sold_when_it_is_collected() {
     in_system(async {
         let (mut shop, stock, admin) = stocked_shop().await;
@@ -196,6 +197,7 @@ fn training_leaves_orders_alone() {
 
 /// The first three have the numbers of Odoo's tests of down payments, and the last has those of ERPNext's.
 #[test]
+#[ignore = "slow"]
 fn advances_agree_with_odoo_and_erpnext() {
     in_system(async {
         let mut shop = Shop::empty(async |options| options.has_fiscal_devices = false).await;

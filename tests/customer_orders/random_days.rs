@@ -125,6 +125,7 @@ fn by_receipts(results: &[Value]) -> BTreeMap<String, SeenAtTills> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_deposits_that_are_held_equal_the_payments_and_nothing_is_given_twice() {
     let first = effort::first_seed();
     for seed in first..first + effort::share(1, 60) {

@@ -58,7 +58,7 @@ as_postgres() {
 }
 
 # It lies below the ports that the system gives to outgoing connections, and below those of the tests.
-POSTGRES_PORT=15439
+POSTGRES_PORT=11439
 # Tests kill processes, but never the machine, so this server need not wait for the disk.
 POSTGRES_SETTINGS="-c listen_addresses=127.0.0.1 -c max_connections=300 -c fsync=off -c full_page_writes=off"
 # A short run's databases live for seconds, so vacuuming them would only take time from the tests.

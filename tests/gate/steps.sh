@@ -70,7 +70,8 @@ step_build() {
     local status=0
     # Downloads mostly wait, so they run beside the build. A step that lacks a peer tries again, and says why it fails.
     use_peers >/dev/null 2>&1 &
-    cargo build --locked --workspace --all-targets --keep-going || status=$?
+    # `--all-targets` would compile each library a second time, to look for benches within it.
+    cargo build --locked --workspace --bins --tests --bench '*' --keep-going || status=$?
     wait
     return $status
 }
@@ -121,9 +122,13 @@ step_postgres() {
     use_postgres
     if is_long; then
         cargo_test
-    else
-        cargo_test --test kit --test backoffice
+        return
     fi
+    local status=0
+    cargo_test --test kit --test backoffice --test dataserver --test exchange || status=$?
+    cargo_test --test link --test licence --test processing -- documents:: datasets:: registry:: store:: || status=$?
+    cargo_test --test features -- access:: dispatch:: receipts:: rollout:: stock:: tickets::{chain,online,reports} || status=$?
+    return $status
 }
 
 # The slow tests have run on PostgreSQL, where they can.

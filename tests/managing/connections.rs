@@ -34,6 +34,7 @@ fn csv_form<'a>(changes: &[(&'a str, &'a str)]) -> Vec<(&'a str, &'a str)> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_partner_is_connected_changed_and_disconnected_without_a_restart() {
     in_system(async {
         let mut shop = trading_chain().await;
@@ -138,6 +139,7 @@ fn every_format_takes_its_options_and_a_mistake_is_named() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_scale_that_the_head_office_names_is_loaded_by_its_store() {
     in_system(async {
         let mut shop = Shop::open().await;

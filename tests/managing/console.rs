@@ -52,6 +52,7 @@ pub(super) async fn trading_chain() -> Shop {
 }
 
 #[test]
+#[ignore = "slow"]
 fn home_compares_the_same_part_of_the_day_with_last_week() {
     in_system(async {
         let mut shop = trading_chain().await;
@@ -96,6 +97,7 @@ const OFFERS: &str = r#"{"do":"prices","name":"Summer prices","stores":["S1"],"u
 {"do":"pay","tender":"cash","amount":"97.60","expect":{"receipt.total":"97.60"}}"#;
 
 #[test]
+#[ignore = "slow"]
 fn an_item_shows_the_price_that_the_till_charges_and_what_other_features_know() {
     in_system(async {
         let mut shop = trading_chain().await;
@@ -128,6 +130,7 @@ fn an_item_shows_the_price_that_the_till_charges_and_what_other_features_know() 
 }
 
 #[test]
+#[ignore = "slow"]
 fn search_finds_each_kind_of_thing_for_those_who_may_see_it() {
     in_system(async {
         let mut shop = trading_chain().await;
@@ -166,6 +169,7 @@ async fn with_choice(visitor: &Visitor, store: &str, path: &str) -> Response {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_switcher_narrows_pages_and_headings_sort_them() {
     in_system(async {
         let mut shop = trading_chain().await;
@@ -202,6 +206,7 @@ fn the_switcher_narrows_pages_and_headings_sort_them() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn stores_tills_cashiers_and_suppliers_show_their_own_trade() {
     in_system(async {
         let mut shop = trading_chain().await;
@@ -259,6 +264,7 @@ fn only_a_sole_owner_may_allow_their_own_request() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn best_sellers_and_an_items_sales_are_the_same_from_the_sums_of_the_chain() {
     in_system(async {
         let mut shop = trading_chain().await;

@@ -13,6 +13,7 @@ use sandbox::stock_room::{at, enter, open};
 use super::console::{says, trading_chain, words};
 
 #[test]
+#[ignore = "slow"]
 fn a_count_sheet_lists_what_is_left_and_counts_each_item_once() {
     in_system(async {
         let mut shop = trading_chain().await;

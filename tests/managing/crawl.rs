@@ -1,7 +1,6 @@
 //! Follows the links of the three demos in a browser as wide as a phone. On one page of each kind, axe must find
 //! nothing, nothing may scroll sideways, and no label may be the key of a missing text. No page shows JSON, a UUID or
-//! a file of the manual. The long run checks each page in every language. In the short run the languages take turns,
-//! and axe sees a fixed share of the pages.
+//! a file of the manual. The long run checks each page in every language. In the short run the languages take turns.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::path::Path;
@@ -16,8 +15,6 @@ use web::texts::Language;
 
 const PHONE_WIDTH: u32 = 390;
 const PAGES_MAX: usize = 300;
-/// In the short run axe sees one page in so many. This is no multiple of three, so that it sees every language.
-const AXE_STRIDE: usize = 7;
 /// These addresses lead to files, or to the operator's page with its own token.
 const NOT_PAGES: [&str; 7] = ["/api/", "/ops", "/export", "format=", "/personal-data", "/coupons", "/numbers"];
 const LINKS: &str = "[...document.links].filter((link) => link.origin == location.origin && !link.hasAttribute('download'))\
@@ -48,7 +45,6 @@ fn kind_of(address: &str) -> String {
 
 struct Crawl {
     browser: Browser,
-    axe: String,
     seen: BTreeSet<String>,
     findings: Vec<String>,
 }
@@ -59,12 +55,7 @@ impl Crawl {
     }
 
     async fn check(&mut self, address: &str, language: &str) {
-        let mut faults = Vec::new();
-        if effort::is_long() || self.seen.len().is_multiple_of(AXE_STRIDE) {
-            // Merely loading axe is dear, so the other pages go without it.
-            self.browser.devtools("Runtime.evaluate", json!({ "expression": self.axe })).await;
-            faults.extend(self.texts(VIOLATIONS).await);
-        }
+        let mut faults = self.texts(VIOLATIONS).await;
         faults.extend(self.texts(TEXT_KEYS).await.iter().map(|key| format!("{key} has no text")));
         faults.extend(self.texts(MACHINE_TEXT).await.iter().map(|text| format!("it shows {text}")));
         let width = self.browser.value("document.documentElement.scrollWidth").await;
@@ -133,8 +124,9 @@ fn every_kind_of_page_is_accessible_and_fits_a_phone() {
         let browser = Browser::open(folder.path()).await;
         let phone = json!({ "width": PHONE_WIDTH, "height": 800, "deviceScaleFactor": 1, "mobile": false });
         browser.devtools("Emulation.setDeviceMetricsOverride", phone).await;
+        browser.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": axe })).await;
 
-        let mut crawl = Crawl { browser, axe, seen: BTreeSet::new(), findings: Vec::new() };
+        let mut crawl = Crawl { browser, seen: BTreeSet::new(), findings: Vec::new() };
         for product in ["store", "service", "show"] {
             crawl.demo(product, folder.path()).await;
         }

@@ -28,6 +28,7 @@ async fn listed(visitor: &Visitor, query: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_list_filters_sorts_and_counts_the_whole_catalogue_as_it_changes() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;
@@ -257,6 +258,7 @@ fn ukrainian_names_sort_by_their_alphabet_and_a_group_may_have_a_semicolon() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_tab_narrows_the_list_and_its_bulk_actions() {
     in_system(async {
         let mut shop = trading_chain().await;

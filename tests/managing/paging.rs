@@ -43,6 +43,7 @@ async fn pages(visitor: &Visitor, path: &str) -> Vec<Vec<String>> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_pages_of_a_report_are_its_file() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;

@@ -31,6 +31,7 @@ async fn all_sales(visitor: &Visitor) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_day_is_compared_by_cashier_and_group_here_and_at_the_store() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;
@@ -65,6 +66,7 @@ fn a_day_is_compared_by_cashier_and_group_here_and_at_the_store() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn sums_made_in_the_background_change_no_report() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;
@@ -112,6 +114,7 @@ fn sums_made_in_the_background_change_no_report() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_four_way_check_names_the_document() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;

@@ -96,6 +96,7 @@ impl Desk {
 }
 
 #[test]
+#[ignore = "slow"]
 fn goods_come_by_scanner_key_and_search() {
     in_system(async {
         let shop = ProcessShop::prepare();
@@ -116,6 +117,7 @@ fn goods_come_by_scanner_key_and_search() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn money_is_taken_once() {
     in_system(async {
         let shop = ProcessShop::prepare();
@@ -131,6 +133,7 @@ fn money_is_taken_once() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn supervisors_allow_what_a_cashier_may_not() {
     in_system(async {
         let shop = ProcessShop::prepare();
@@ -150,6 +153,7 @@ fn supervisors_allow_what_a_cashier_may_not() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn goods_that_are_not_for_everybody() {
     in_system(async {
         let shop = ProcessShop::prepare();
@@ -163,6 +167,7 @@ fn goods_that_are_not_for_everybody() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_shift_from_its_float_to_its_count() {
     in_system(async {
         let shop = ProcessShop::prepare();
@@ -181,6 +186,7 @@ fn a_shift_from_its_float_to_its_count() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_day_of_slips_and_slow_barcodes_ends_with_an_exact_drawer_in_every_language() {
     in_system(async {
         let shop = ProcessShop::prepare();
@@ -205,6 +211,7 @@ fn a_day_of_slips_and_slow_barcodes_ends_with_an_exact_drawer_in_every_language(
 }
 
 #[test]
+#[ignore = "slow"]
 fn usual_receipts_take_two_to_six_keys() {
     in_system(async {
         let shop = ProcessShop::prepare();

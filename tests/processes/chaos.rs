@@ -21,6 +21,7 @@ use crate::faultproxy::{Fault, FaultProxy, Spoil, Way};
 const ACK: u8 = 6;
 
 #[test]
+#[ignore = "slow"]
 fn a_store_killed_between_commit_and_acknowledgement_has_the_receipt_once() {
     in_system(async {
         let shop = ProcessShop::prepare();

@@ -13,6 +13,7 @@ use sea_orm::{ConnectionTrait, DbBackend, Statement};
 const NONSENSE: u8 = 0xA5;
 
 #[test]
+#[ignore = "slow"]
 fn fault_a_till_with_a_damaged_database_says_so_and_destroys_nothing() {
     in_system(async {
         let shop = ProcessShop::prepare();

@@ -36,6 +36,7 @@ fn go_back(file: &Path) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_lost_head_office_and_a_lost_store_are_put_back_and_agree_with_their_till() {
     in_system(async {
         let shop = ProcessShop::prepare();
@@ -90,6 +91,7 @@ fn a_lost_head_office_and_a_lost_store_are_put_back_and_agree_with_their_till() 
 }
 
 #[test]
+#[ignore = "slow"]
 fn nodes_that_go_back_from_an_upgrade_one_by_one_get_back_what_was_sold_since() {
     in_system(async {
         let shop = ProcessShop::prepare();

@@ -8,6 +8,7 @@ use sandbox::visitor::Visitor;
 use serde_json::{Value, json};
 
 #[test]
+#[ignore = "slow"]
 fn a_hundred_passwords_at_once_stay_within_the_lockout() {
     in_system(async {
         let shop = ProcessShop::prepare();

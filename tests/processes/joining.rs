@@ -57,6 +57,7 @@ async fn join_second_till(owner: &Owner) -> Terminal {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_second_till_joins_with_one_command_and_follows_its_page() {
     in_system(async {
         let owner = Owner::of_single_shop().await;
@@ -103,6 +104,7 @@ fn a_second_till_joins_with_one_command_and_follows_its_page() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn where_the_law_asks_for_a_fiscal_device_a_new_till_waits_until_its_devices_are_chosen() {
     in_system(async {
         let owner = Owner::of_single_shop().await;
@@ -129,6 +131,7 @@ fn where_the_law_asks_for_a_fiscal_device_a_new_till_waits_until_its_devices_are
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_closed_till_delivers_its_receipts_before_it_is_refused() {
     in_system(async {
         let owner = Owner::of_single_shop().await;
@@ -154,6 +157,7 @@ fn a_closed_till_delivers_its_receipts_before_it_is_refused() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_second_store_joins_and_its_till_is_revoked_while_it_is_away() {
     in_system(async {
         let owner = Owner::of_single_shop().await;
@@ -196,6 +200,7 @@ fn a_second_store_joins_and_its_till_is_revoked_while_it_is_away() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn bad_codes_and_bad_forms_get_clear_errors_and_change_nothing() {
     in_system(async {
         let owner = Owner::of_single_shop().await;

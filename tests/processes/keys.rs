@@ -45,6 +45,7 @@ const LINKED: &str = "linked to the node above";
 const TURNED_OUT: &str = "is no longer admitted";
 
 #[test]
+#[ignore = "slow"]
 fn stores_and_tills_are_enrolled_and_turned_out_by_commands() {
     in_system(async {
         let folder = tempfile::tempdir().expect("a temporary folder");

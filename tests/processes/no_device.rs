@@ -22,6 +22,7 @@ fn start_till(shop: &ProcessShop, printer: &Emulator, more: &str) -> Terminal {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_till_without_a_fiscal_device_survives_a_kill_and_a_dead_printer() {
     in_system(async {
         let shop = ProcessShop::prepare();

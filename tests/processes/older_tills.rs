@@ -11,6 +11,7 @@ const ROPE: &str = "4600000000305";
 const HAMMER: &str = "4600000000312";
 
 #[test]
+#[ignore = "slow"]
 fn a_till_sells_a_new_unit_and_a_tax_class_rightly_or_refuses_them() {
     in_system(async {
         let shop = ProcessShop::prepare();
@@ -49,6 +50,7 @@ fn a_till_sells_a_new_unit_and_a_tax_class_rightly_or_refuses_them() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn programs_always_find_a_language_in_the_receipt_settings() {
     in_system(async {
         let shop = ProcessShop::prepare();

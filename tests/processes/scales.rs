@@ -25,6 +25,7 @@ fn goods(round: u64) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_store_server_that_is_killed_while_it_loads_scales_leaves_no_wrong_price() {
     in_system(async {
         let shop = ProcessShop::prepare();

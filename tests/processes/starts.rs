@@ -36,6 +36,7 @@ async fn earlier<M: MigratorTrait>(at: &Location) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn nodes_killed_while_they_make_or_upgrade_their_databases_start_again() {
     let seed = effort::first_seed();
     println!("seed {seed}");

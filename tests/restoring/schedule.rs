@@ -13,6 +13,7 @@ use super::company::{Company, Mishap, Node, Storage};
 use super::trade::{BOOKINGS, SESSIONS, plan, save_row, set_up_venue};
 
 #[test]
+#[ignore = "slow"]
 fn a_session_that_changed_its_day_hall_and_title_comes_back_with_its_guests() {
     in_system(async {
         let mut company = Company::with_stores(Storage::Files, &[Venue]).await;

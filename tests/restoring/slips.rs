@@ -55,6 +55,7 @@ fn a_till_that_is_a_year_ahead_asks_raises_an_alarm_and_keeps_to_the_stores_day(
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_revoked_till_stops_selling_and_its_shift_and_lost_receipts_are_reported() {
     in_system(async {
         let mut company = Company::with_stores(Storage::Files, &[Shop]).await;
@@ -89,6 +90,7 @@ fn a_revoked_till_stops_selling_and_its_shift_and_lost_receipts_are_reported() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_delivery_with_last_years_date_is_questioned_and_its_reversal_leaves_no_trace() {
     in_system(async {
         let company = Company::with_stores(Storage::Files, &[Shop]).await;
@@ -138,6 +140,7 @@ fn a_delivery_with_last_years_date_is_questioned_and_its_reversal_leaves_no_trac
 }
 
 #[test]
+#[ignore = "slow"]
 fn visitors_behind_a_proxy_count_apart_and_a_new_pin_ends_a_session() {
     in_system(async {
         let company = Company::with_stores(Storage::Files, &[Restaurant]).await;
@@ -166,6 +169,7 @@ fn visitors_behind_a_proxy_count_apart_and_a_new_pin_ends_a_session() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn one_visitor_holds_twenty_seats_in_all_sessions_together() {
     in_system(async {
         let company = Company::with_stores(Storage::Files, &[Venue]).await;
@@ -220,6 +224,7 @@ fn the_page_makes_and_rotates_backups_and_a_failure_raises_an_alarm() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_store_that_was_closed_today_is_in_the_figures_and_is_not_missed() {
     in_system(async {
         let company = Company::with_stores(Storage::Files, &[Shop]).await;

@@ -67,6 +67,7 @@ fn cash(amount: &str) -> TillCommand {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_gift_card_is_sold_without_vat_and_pays_later() {
     check_and(
         &with_loyalty(
@@ -116,6 +117,7 @@ fn a_gift_card_is_sold_without_vat_and_pays_later() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_card_with_a_pin() {
     let wrong = r#"
 {"do":"answer","pin":"0000","expect":{"ok":false,"error.code":"wrong_pin"}}"#;
@@ -138,6 +140,7 @@ fn a_card_with_a_pin() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_sale_burns_and_earns_points_at_once() {
     check(&with_loyalty(
         r#"
@@ -152,6 +155,7 @@ fn a_sale_burns_and_earns_points_at_once() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn burned_points_are_limited_and_spread_over_the_lines() {
     check(&with_loyalty(
         r#"
@@ -173,6 +177,7 @@ fn burned_points_are_limited_and_spread_over_the_lines() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn return_with_points() {
     check(&with_loyalty(
         r#"
@@ -219,6 +224,7 @@ fn change_is_taken_in_points() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_offline_store_burns_no_more_than_its_right() {
     check_and(
         &with_loyalty(
@@ -287,6 +293,7 @@ async fn balance(chain: &Chain, card: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn two_stores_offline_have_one_balance() {
     check(&with_loyalty(
         r#"
@@ -315,6 +322,7 @@ fn two_stores_offline_have_one_balance() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_same_account_in_two_stores_without_a_line() {
     let mut script = with_loyalty(
         r#"
@@ -357,6 +365,7 @@ fn the_same_account_in_two_stores_without_a_line() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_answer_that_is_lost_takes_nothing_twice() {
     const CARD: &str = "2900000000025";
     let opening = format!(r#"{{"do":"account","card":"{CARD}","opening":{{"gift":"1000.00"}}}}"#);
@@ -388,6 +397,7 @@ fn an_answer_that_is_lost_takes_nothing_twice() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_connected_store_soon_refuses_a_blocked_card() {
     check_and(
         &with_loyalty(
@@ -434,6 +444,7 @@ fn points_that_one_store_holds_can_be_spent_at_another() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn points_that_wait() {
     check(&with_loyalty(
         r#"

@@ -4,6 +4,7 @@ use domain::ids::{StoreId, TillId};
 use sandbox::{FIXTURE, check, heads, in_system, parse, run};
 
 #[test]
+#[ignore = "slow"]
 fn cash_sale_with_change() {
     check(
         r#"

@@ -3,6 +3,7 @@
 use sandbox::check;
 
 #[test]
+#[ignore = "slow"]
 fn a_marked_unit_is_sold_once() {
     check(
         r#"

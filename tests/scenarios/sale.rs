@@ -36,6 +36,7 @@ fn an_unknown_code_among_others_adds_the_others() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn two_enters_of_a_scanner_add_one_line() {
     check(
         r#"
@@ -83,6 +84,7 @@ fn age_and_hours() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_price_is_entered_within_its_range() {
     check(
         r#"

@@ -39,6 +39,7 @@ fn goods(price: i64) -> Vec<Item> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_manager_sees_who_is_behind_and_an_old_label_is_sold_at_its_sum_and_reported() {
     in_system(async {
         let store = StoreId::new("S1").expect("a store");

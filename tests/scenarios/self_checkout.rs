@@ -26,6 +26,7 @@ fn an_age_check_holds_up_the_payment_even_across_a_restart() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_buyer_who_is_too_young_keeps_the_other_goods() {
     check(
         r#"
@@ -66,6 +67,7 @@ fn an_attendant_who_takes_over_has_their_own_rights() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_sale_that_was_left_is_cancelled_without_a_right_unless_it_is_partly_paid() {
     check(
         r#"

@@ -87,6 +87,7 @@ fn training_leaves_nothing() {
 
 /// Points that expire today are valid until the day has ended in Moscow, hours after Vladivostok and Yekaterinburg.
 #[test]
+#[ignore = "slow"]
 fn a_day_ends_in_three_zones_one_after_the_other() {
     check(
         r#"

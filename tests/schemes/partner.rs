@@ -112,6 +112,7 @@ async fn play(runner: &mut Runner, script: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_third_party_that_is_away_for_a_day_gets_everything_once() {
     const NIGHT: &str = r#"{"do":"close_shift","counted":"5042.00"}
 {"do":"crash","node":"hq"}

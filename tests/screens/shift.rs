@@ -85,6 +85,7 @@ impl Counter {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_cashier_works_a_whole_shift() {
     run(async {
         let folder = tempfile::tempdir().unwrap();

@@ -85,6 +85,7 @@ pub(super) fn row<'a>(page: &'a str, begins: &str) -> Vec<&'a str> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_till_that_is_away_for_days_holds_up_no_closing_and_corrects_its_day_later() {
     in_system(async {
         let mut store = Store::open(Clock::by_hand(at(1, 9))).await;

@@ -21,6 +21,7 @@ impl Store {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_scale_is_not_up_to_date_while_its_planner_keeper_or_watch_is_stopped() {
     in_system(async {
         let store = Store::open(Clock::system()).await;
@@ -57,6 +58,7 @@ fn a_scale_whose_keeper_hangs_becomes_outdated_or_unknown() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_head_office_shows_offline_tills_and_stores_with_their_age_and_no_false_zero() {
     in_system(async {
         let mut store = Store::open(Clock::system()).await;

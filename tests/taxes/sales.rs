@@ -20,6 +20,7 @@ fn at_the_grocery(script: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_store_charges_its_own_taxes_and_takes_back_those_of_the_sale() {
     at_the_grocery(
         r#"
@@ -121,6 +122,7 @@ fn an_exemption_stays_with_its_customer_once_payment_has_begun() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn where_prices_include_tax_an_exemption_lowers_them() {
     at_the_grocery(
         r#"

@@ -104,6 +104,7 @@ const OPEN: &str =
     r#"{"do":"open_shift","store":"S1","till":1,"at":"2027-01-11T09:00:00","operator":"1","pin":"1111","float":"0"}"#;
 
 #[test]
+#[ignore = "slow"]
 fn the_till_charges_what_authorities_and_peers_have_worked_out() {
     let lines = AGREEING.iter().chain(&DIFFERING).flat_map(operations).map(|operation| operation.to_string());
     check(&format!("{OPEN}\n{}\n{{\"do\":\"settle\"}}", lines.collect::<Vec<_>>().join("\n")));

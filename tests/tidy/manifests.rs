@@ -190,10 +190,8 @@ fn dependencies_run_down() {
     let mut findings = Vec::new();
     for manifest in &manifests {
         let Some(allowed) = allowed(&manifest.name) else { continue };
-        // Any crate's tests may use the harness. A feature's tests may run it within whole nodes, through the sandbox.
-        let in_tests = manifest.uses("dev-dependencies");
-        let runs_nodes = layer(&manifest.name) == FEATURE && in_tests.iter().any(|used| used == "sandbox");
-        let in_tests = in_tests.into_iter().filter(|used| used != "harness" && !runs_nodes);
+        // Any crate's tests may use the harness. None may use the sandbox, which would link the whole product once more.
+        let in_tests = manifest.uses("dev-dependencies").into_iter().filter(|used| used != "harness");
         for used in in_tests.chain(manifest.uses("dependencies")).chain(manifest.uses("build-dependencies")) {
             let ours = manifests.iter().any(|other| other.name == used);
             if ours && !allowed.contains(&layer(&used)) {
@@ -282,6 +280,28 @@ fn no_test_is_hidden() {
             if source.lines.iter().any(|line| line.code.contains("#[cfg(test)]")) {
                 findings
                     .push(format!("{}: nobody runs these tests; put them into {}/tests", source.path, manifest.folder));
+            }
+        }
+    }
+    none(findings);
+}
+
+/// With `autotests = false`, Cargo would silently ignore a new file or folder of tests.
+#[test]
+fn every_file_of_tests_belongs_to_a_program() {
+    let by_feature = fs::read_to_string(root().join("tests/by_feature.rs")).expect("it is readable");
+    let mut findings = Vec::new();
+    for manifest in manifests().iter().filter(|manifest| manifest.table["package"].get("autotests").is_some()) {
+        let folder = format!("{}/tests/", manifest.folder);
+        let own_program = fs::read_to_string(root().join(&folder).join("main.rs")).unwrap_or_default();
+        for Source { path, .. } in sources() {
+            let name = path.strip_prefix(&folder).map(|rest| rest.trim_end_matches(".rs").trim_end_matches("/main"));
+            let Some(name) = name.filter(|name| !name.contains('/') && *name != "main") else { continue };
+            let is_listed = by_feature.contains(path.as_str())
+                || own_program.contains(&format!("mod {name};"))
+                || manifest.text.contains(&format!("[[test]]\nname = \"{name}\""));
+            if !is_listed {
+                findings.push(format!("{path}: nobody runs these tests; declare them as a module"));
             }
         }
     }

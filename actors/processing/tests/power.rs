@@ -89,6 +89,7 @@ fn transfer(number: u64) -> Transfer {
 }
 
 #[test]
+#[ignore = "slow"]
 fn what_was_answered_survives_kill_9() {
     let number = |name| std::env::var(name).ok().and_then(|text| text.parse::<u64>().ok());
     let kills = number("OPENSTORE_KILLS").unwrap_or(KILLS);

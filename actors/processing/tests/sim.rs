@@ -114,6 +114,7 @@ fn hold(plan: &Plan, seeds: &[u64], test: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn plain_payments_add_up_without_faults() {
     let mut plan = Plan::calm(Work::Plain);
     plan.hours = setting("OPENSTORE_SIM_HOURS").unwrap_or(share(2, 6));
@@ -129,6 +130,7 @@ fn plain_payments_add_up_under_faults() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_account_is_ever_overdrawn() {
     let mut plan = Plan::new(Work::All);
     // The gate too runs a whole day, so that the date changes.
@@ -148,11 +150,13 @@ fn same_card_two_parted_stores() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_repeated_operation_is_posted_once() {
     scenarios::repeat_every_message();
 }
 
 #[test]
+#[ignore = "slow"]
 fn store_restored_from_a_backup() {
     scenarios::restore_a_store_from_a_backup();
 }
@@ -163,6 +167,7 @@ fn silent_rollback_without_a_line() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn accounts_survive_the_loss_of_the_root() {
     scenarios::lose_the_root();
 }
@@ -183,6 +188,7 @@ fn a_blocked_customer_gets_no_rights() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn accounts_agree_after_a_day_offline() {
     scenarios::trade_a_day_offline();
 }
@@ -198,6 +204,7 @@ fn merge_in_a_partition() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_same_seed_is_the_same_run() {
     let mut plan = Plan::new(Work::All);
     plan.hours = share(1, 4);
@@ -208,16 +215,19 @@ fn the_same_seed_is_the_same_run() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn accounts_hold_after_a_backup_from_before_the_last_fence() {
     regressions::a_backup_from_before_the_last_fence();
 }
 
 #[test]
+#[ignore = "slow"]
 fn accounts_hold_after_a_fence_and_documents_on_their_way() {
     regressions::a_fence_and_documents_on_their_way();
 }
 
 #[test]
+#[ignore = "slow"]
 fn accounts_hold_after_a_backup_with_what_a_fence_cut() {
     regressions::a_backup_with_what_a_fence_cut();
 }
@@ -228,6 +238,7 @@ fn accounts_hold_after_a_crash_between_fence_and_recovery() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn accounts_hold_when_messages_of_the_root_are_lost() {
     regressions::words_of_the_root_are_lost();
 }
@@ -315,11 +326,13 @@ fn accounts_hold_for_the_regression_seeds() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn live_actors_never_overdraw_an_account() {
     hold_live(&live_plan(Work::All, share(1, 2)), &live_seeds(3), "live_actors_never_overdraw_an_account");
 }
 
 #[test]
+#[ignore = "slow"]
 fn accounts_hold_between_nodes_of_mixed_versions() {
     let mut plan = live_plan(Work::All, share(1, 2));
     plan.mixed = true;
@@ -332,6 +345,7 @@ fn logs_of_other_versions() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn accounts_hold_through_a_rolling_update() {
     scenarios::update_stores_in_turn();
 }
@@ -361,6 +375,7 @@ fn live_actors_with_planted_defects_are_noticed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn live_actors_ask_little_in_an_idle_hour() {
     let mut plan = Plan::calm(Work::Script);
     plan.cards = 4;

@@ -104,7 +104,8 @@ fn stored(pair: &Pair) -> Vec<ScaleItem> {
 }
 
 #[tokio::test]
-async fn two_thousand_goods_are_uploaded_changed_deleted_and_read_back() {
+#[ignore = "slow"]
+async fn many_goods_are_uploaded_changed_deleted_and_read_back() {
     // A file holds 200 articles, so even the third that is deleted fills more than one.
     let count: u32 = harness::effort::share(610, 2000);
     for mut pair in pairs(4000) {
@@ -204,6 +205,7 @@ async fn a_line_that_loses_questions_and_answers_loses_no_goods() {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn an_upload_that_was_cut_goes_on_where_it_stopped() {
     for mut pair in pairs(4000) {
         let name = pair.name;

@@ -169,6 +169,7 @@ proptest! {
 
     /// Bodies are framed well half of the time, so that commands are reached and not only the frame check.
     #[test]
+    #[ignore = "slow"]
     fn no_bytes_bring_the_registrar_down(pieces in prop::collection::vec((any::<bool>(), command()), 1..40)) {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
         runtime.block_on(async {

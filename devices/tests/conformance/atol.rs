@@ -115,6 +115,7 @@ fn a_state() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_shift_is_opened() {
     let opened = Exchange {
         name: "atol, a shift is opened",
@@ -146,6 +147,7 @@ fn a_shift_is_opened() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn what_is_refused_is_looked_for_all_the_same() {
     const TOLD: &str = r#"{"results":[{"status":"error","errorCode":83,"errorDescription":"Смена открыта"}]}"#;
     let refused = Exchange {

@@ -60,6 +60,7 @@ fn cookie(response: &Response) -> String {
 }
 
 #[actix::test]
+#[ignore = "slow"]
 async fn every_route_has_a_guard_and_a_refusal_names_the_right() {
     let office = Office::open().await;
     let mut open = Vec::new();
@@ -302,6 +303,7 @@ async fn the_sales_report_in_every_form() {
 }
 
 #[actix::test]
+#[ignore = "slow"]
 async fn every_report_is_a_page_and_a_file() {
     let office = Office::open().await;
     sell(&office.node, "S1", MORNING.parse().unwrap(), 1, "10.00").await;

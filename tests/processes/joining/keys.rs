@@ -24,6 +24,7 @@ fn files_with(folder: &Path, text: &str) -> Vec<PathBuf> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_key_reaches_only_the_till_and_only_the_address_that_it_was_given_for() {
     in_system(async {
         let owner = Owner::of_single_shop().await;

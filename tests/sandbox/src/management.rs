@@ -11,7 +11,6 @@ use serde_json::Value;
 use web::rights::{Role, StoreScope};
 
 use crate::shop::Shop;
-use crate::until;
 use crate::visitor::{PASSWORD, Visitor};
 
 /// S1 on Monday the 1st and the 8th, with two cashiers on the 8th; S2 on the 8th.
@@ -62,11 +61,14 @@ pub async fn status(visitor: &Visitor, path: &str) -> u16 {
 
 /// The page, once it has this text.
 pub async fn shows(visitor: &Visitor, path: &str, text: &str) -> String {
-    until(&format!("{path} shows {text}"), async || {
-        let page = visitor.ask(Method::GET, path).send().await.ok()?.text().await.ok()?;
-        page.contains(text).then_some(page)
-    })
-    .await
+    // Drawing a page takes tens of milliseconds, so asking more often would starve the work that is awaited.
+    const INTERVAL: std::time::Duration = std::time::Duration::from_millis(150);
+    let look = async || {
+        let answer = visitor.ask(Method::GET, path).send().await.map_err(|error| error.to_string())?;
+        let page = answer.text().await.map_err(|error| error.to_string())?;
+        if page.contains(text) { Ok(page) } else { Err("the page without it".to_owned()) }
+    };
+    harness::eventually(&format!("{path} shows {text}"), crate::PATIENCE, INTERVAL, look).await
 }
 
 /// The text between two others.

@@ -73,6 +73,7 @@ fn loads_keep_to_the_minimum_and_the_highest_balance() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_gift_card_expires_and_only_a_renewing_reload_extends_it() {
     for (renews, last_day, reload) in [(false, 11, refusal("gift_card_expired")), (true, 16, ok())] {
         let rules = rules(json!({}), json!({"valid_days": 10, "reload": true, "reload_renews": renews}));

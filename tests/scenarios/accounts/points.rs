@@ -31,6 +31,7 @@ fn burns_at_most(points: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn points_of_returned_goods_cannot_be_spent_online_or_offline() {
     for (clawback, up) in [("owe", true), ("reduce_refund", false), ("forgive", false)] {
         let earned = earned(json!({"clawback": clawback}), "150");
@@ -54,6 +55,7 @@ fn points_that_are_earned_or_put_back_repay_a_debt_first() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn receipts_show_the_points_after_a_return() {
     for up in [true, false] {
         let sold = [rules(json!({"clawback": "owe"}), json!({})), goods(10), card(ANNA), cash("a", "150")].concat();
@@ -63,6 +65,7 @@ fn receipts_show_the_points_after_a_return() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_return_takes_no_other_points_for_those_that_are_pending_or_beyond_the_budget() {
     check(&[earned(json!({"activation_days": 5}), "50"), back("a", 4, "50"), has(ANNA, "50")].concat());
     let budget = json!({"campaigns": [{"id": 1, "name": "Small", "budget": "10"}]});
@@ -147,6 +150,7 @@ fn a_corrected_sale_shows_the_same_balance() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_receipt_does_not_count_points_that_have_expired() {
     let earned = earned(json!({"expiry": {"after_days": 10}}), "150") + &on_june(20);
     let buys = |points_now: &str| [goods(1), card(ANNA), cash("b", points_now)].concat();

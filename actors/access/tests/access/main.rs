@@ -173,6 +173,7 @@ fn a_required_second_factor_must_be_set_up_first_and_a_recovery_code_is_good_onc
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_customers_data_is_exported_however_the_phone_was_typed_and_then_leaves_the_pages() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;

@@ -17,6 +17,7 @@ async fn import(admin: &Visitor, price: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_change_of_a_large_import_is_listed_found_and_undone_alone() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;

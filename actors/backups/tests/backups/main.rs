@@ -42,6 +42,7 @@ async fn restore_head_office(shop: &ProcessShop) -> Program {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_restore_keeps_revocations_skips_used_numbers_and_lists_what_is_lost() {
     in_system(async {
         let shop = ProcessShop::prepare();
@@ -78,6 +79,7 @@ fn a_restore_keeps_revocations_skips_used_numbers_and_lists_what_is_lost() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_backup_is_private_and_a_damaged_or_foreign_one_changes_nothing() {
     in_system(async {
         let shop = ProcessShop::prepare();

@@ -29,6 +29,7 @@ async fn count(hq: &HqNode, table: &str) -> i64 {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_thousand_stores_of_an_earlier_release_have_records_at_the_first_start() {
     in_system(async {
         let folder = tempfile::tempdir().expect("a folder");
@@ -112,6 +113,7 @@ fn the_first_zone_of_a_business_moves_no_store_without_a_word() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn pages_show_names_files_keep_codes_and_a_closed_store_stays_only_in_reports() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;

@@ -121,6 +121,7 @@ async fn a_file_without_our_columns_is_refused_at_once() {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn a_price_by_hand_does_not_wait_for_a_long_import() {
     at_hq(async |hq| {
         let rows: String = (0..20_000).map(|n| format!("I{n:05},Item {n},1.00,22\n")).collect();
@@ -189,6 +190,7 @@ async fn in_a_plain_file_the_point_is_decimal() {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn a_large_file_with_scattered_codes_loses_no_row_and_still_names_its_bad_lines() {
     // The first 20,000 rows keep their order, and the rest are sorted and written in blocks of 2,000.
     let rows: u64 = harness::effort::share(25_000, 50_000);

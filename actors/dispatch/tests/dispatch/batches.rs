@@ -9,6 +9,7 @@ use serde_json::Value;
 const NEW_HOOK: &str = "/deliveries/channel?kind=webhook";
 
 #[test]
+#[ignore = "slow"]
 fn batches_have_the_same_events_as_single_calls() {
     in_system(async {
         let receiver = Receiver::start();

@@ -45,6 +45,7 @@ fn a_head_office_that_stores_nothing_is_not_ready_and_says_so_without_its_databa
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_webhook_that_is_gone_or_asks_for_a_pause_is_left_alone() {
     in_system(async {
         let receiver = Receiver::start();

@@ -145,6 +145,7 @@ async fn after_a_crash_the_staging_folder_tells_whether_the_file_was_delivered()
 }
 
 #[actix::test]
+#[ignore = "slow"]
 async fn a_long_history_is_pulled_in_order_and_again_across_restarts() {
     let office = ExchangeRig::new(json!({"format": "frontol", "user": "erp", "password": "secret"})).await;
     let days = days(70);

@@ -34,6 +34,7 @@ async fn office_with(format: &str, documents: &[Document]) -> ExchangeRig {
 }
 
 #[actix::test]
+#[ignore = "slow"]
 async fn every_format_gives_the_same_sums_and_the_same_bytes_twice() {
     let documents = trade::documents();
     let expected = sorted(trade::receipts().iter().map(Sums::of).collect());

@@ -15,6 +15,7 @@ use web::rights::Role;
 const TILL: &str = "/nodes/node?node=S1%2F1";
 
 #[test]
+#[ignore = "slow"]
 fn an_administrator_at_the_head_office_gives_orders_to_a_till_of_their_store() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;
@@ -82,6 +83,7 @@ fn an_administrator_at_the_head_office_gives_orders_to_a_till_of_their_store() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn troubles_become_alarms_and_a_parked_document_is_put_away() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;
@@ -165,6 +167,7 @@ async fn admin(chain: &demo::chain::Chain) -> Visitor {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_head_office_shows_dishes_beside_goods() {
     in_system(async {
         let cafe = Cafe::open(Plan::of(1, sandbox::cafe::numbered_dishes(1, 1))).await;
@@ -180,6 +183,7 @@ fn the_head_office_shows_dishes_beside_goods() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_head_office_shows_seats_beside_goods() {
     in_system(async {
         let house = House::open(1, 0).await;

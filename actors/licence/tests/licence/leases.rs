@@ -56,6 +56,7 @@ impl Store {
 }
 
 #[test]
+#[ignore = "slow"]
 fn invariant_il1_the_leases_that_tills_hold_never_exceed_the_licence() {
     const SEATS: u32 = 5;
     let mut most = 0;

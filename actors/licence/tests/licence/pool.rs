@@ -32,6 +32,7 @@ proptest! {
     #![proptest_config(cases(24))]
 
     #[test]
+    #[ignore = "slow"]
     fn invariant_il2_no_seat_is_in_two_stores_and_none_is_lost(
         seats in 1..10u32,
         steps in prop::collection::vec(step(), 30),

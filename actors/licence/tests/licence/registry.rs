@@ -24,6 +24,7 @@ async fn seats(registry: &Registry, mut store: Store) -> u32 {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn invariant_il1_200_stores_asking_two_processes_at_once_get_exactly_40_seats() {
     let folder = tempfile::tempdir().unwrap();
     let processes = [open(folder.path(), 0).await, open(folder.path(), 0).await];

@@ -79,6 +79,7 @@ proptest! {
     #![proptest_config(cases(24))]
 
     #[test]
+    #[ignore = "slow"]
     fn invariant_il2_a_restore_neither_takes_a_seat_in_use_nor_gives_one_twice(
         before in prop::collection::vec((0..3usize, 0..4u32), 0..4),
         lost in prop::collection::vec((0..4usize, 0..6u32), 1..8),

@@ -419,7 +419,7 @@ pub(crate) fn tell(plan: &Plan, seed: u64) -> String {
         log.iter().filter(|(_, line)| concerns(line)).map(|(ms, line)| format!("  {} {line}", clock(*ms))).collect();
     format!(
         "seed {seed} at {}: {}\nthe last events of it:\n{}\nagain: OPENSTORE_L1_FROM={seed} OPENSTORE_L1_SEEDS=1 OPENSTORE_L1_HOURS={} \
-         cargo test --workspace --test processing live_actors -- --nocapture",
+         cargo test --workspace --test processing live_actors -- --include-ignored --nocapture",
         clock(violation.at_ms),
         violation.sentence,
         lines[lines.len().saturating_sub(SHOWN_MAX)..].join("\n"),

@@ -85,7 +85,7 @@ pub(crate) fn tell(plan: &Plan, seed: u64, test: &str) -> String {
     lines.reverse();
     format!(
         "seed {seed} at {}: {}\nthe last events of it:\n{}\nthe root's last postings of it:\n  {}\nagain: OPENSTORE_SIM_SEED={seed} OPENSTORE_SIM_HOURS={} \
-         cargo test --workspace --test processing {test} -- --nocapture",
+         cargo test --workspace --test processing {test} -- --include-ignored --nocapture",
         clock(violation.at_ms),
         violation.sentence,
         lines.join("\n"),

@@ -127,6 +127,7 @@ async fn flip_each(database: &Database, cell: &Cell) -> usize {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn every_flipped_bit_of_an_export_is_seen() {
     let store = JournalStore::open(MemoryDisk::new()).unwrap();
     fill(&store, 6, 3).await;

@@ -13,6 +13,7 @@ use crate::journal_store::memory::MemoryDisk;
 use crate::store::shop::{Customers, Node, Random, postgres, sqlite};
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn processing_store_is_the_same_in_every_kind() {
     check(share(10_000, 100_000)).await;
 }

@@ -53,6 +53,7 @@ async fn keeper(file: &Path) -> (LedgerHandle<Plain>, Node) {
 }
 
 #[actix::test]
+#[ignore = "slow"]
 async fn forgotten_transfers_are_answered_as_if_they_were_remembered() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("accounts.sqlite");

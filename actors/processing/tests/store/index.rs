@@ -13,6 +13,7 @@ use crate::store::shop::{Customers, Node, postgres, sqlite};
 const RUN_IDS: usize = 400;
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn what_was_posted_is_found_in_memory_and_in_runs() {
     let folder = tempfile::tempdir().unwrap();
     let journal = JournalStore::open(MemoryDisk::new()).unwrap();

@@ -24,6 +24,7 @@ fn written(disk: &MemoryDisk, batches: &[(Block, Vec<AccountPage>, Vec<Posting>)
 }
 
 #[test]
+#[ignore = "slow"]
 fn cut_anywhere_it_is_a_prefix_of_its_blocks() {
     let batches = batches(4);
     let disk = MemoryDisk::new();
@@ -45,6 +46,7 @@ fn cut_anywhere_it_is_a_prefix_of_its_blocks() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn power_that_fails_in_a_write_loses_that_write_or_none() {
     let batches = batches(12);
     let mut random = Random(5);

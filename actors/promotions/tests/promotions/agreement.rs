@@ -82,6 +82,7 @@ async fn recomputed(reader: &DatabaseConnection) -> Vec<(Receipt, Vec<PromotionS
 }
 
 #[test]
+#[ignore = "slow"]
 fn till_store_and_head_office_agree_on_random_baskets() {
     let seed = effort::first_seed();
     let baskets = effort::share(40, 600);

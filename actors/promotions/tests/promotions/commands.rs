@@ -32,6 +32,7 @@ fn hq(data: &Path, arguments: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn stored_sales_are_explained_and_replayed_under_other_promotions() {
     let folder = in_system(async {
         let mut shop = Shop::open().await;

@@ -14,6 +14,7 @@ const COUPON: &str = r#""name":"30 off","offer":{"threshold":[{"from":"0","amoun
 const SECOND_TILL: &str = r#"{"do":"open_shift","till":2,"operator":"1","pin":"1111"}"#;
 
 #[test]
+#[ignore = "slow"]
 fn a_coupon_is_printed_with_a_sale_and_taken_once_in_the_whole_chain() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;
@@ -132,6 +133,7 @@ fn a_chain_that_takes_coupons_unchecked_is_told_which_was_taken_twice() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn limits_of_a_customer_a_day_and_in_all_are_counted_over_all_tills() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;

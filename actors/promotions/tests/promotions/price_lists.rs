@@ -63,6 +63,7 @@ fn import_id(page: &str) -> &str {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_list_means_the_same_in_a_file_and_pasted() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;
@@ -112,6 +113,7 @@ fn a_list_means_the_same_in_a_file_and_pasted() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_file_is_previewed_answered_saved_and_undone() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;

@@ -89,6 +89,7 @@ fn tickets_get_promotions_by_tariff_and_by_number_and_are_refunded_as_they_were_
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_scale_gets_the_price_of_a_document_at_its_moment_and_the_shelf_label_is_outdated() {
     in_system(async {
         let device = LabelScaleHandle::new(LabelScaleKind::ShtrihPrint, LabelScaleSettings::default());

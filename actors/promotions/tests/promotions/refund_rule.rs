@@ -179,6 +179,7 @@ async fn check_chain(seed: u64, price_vat: &str, sale_count: usize) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_refund_is_what_was_paid_less_what_a_till_charges_for_the_kept_goods() {
     for (seed, price_vat) in (effort::first_seed()..).zip(["added", "included"].repeat(effort::share(1, 10))) {
         in_system(check_chain(seed, price_vat, effort::share(4, 20)));

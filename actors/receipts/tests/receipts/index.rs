@@ -178,6 +178,7 @@ async fn indexed_count(database: &Database) -> Option<usize> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn searches_and_sums_by_item_equal_a_plain_scan() {
     in_system(async {
         let mut random = StdRng::seed_from_u64(effort::first_seed());

@@ -43,6 +43,7 @@ fn links<'a>(page: &'a str, begins: &'a str) -> impl Iterator<Item = String> + '
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_damaged_receipt_is_named_and_the_others_are_still_found() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;
@@ -81,6 +82,7 @@ fn sales_by_item_name_every_item_and_link_only_those_in_the_catalogue() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_receipt_is_found_by_whatever_is_remembered_and_only_in_ones_own_stores() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;
@@ -168,6 +170,7 @@ fn a_receipt_is_found_by_whatever_is_remembered_and_only_in_ones_own_stores() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_total_leads_to_its_receipts() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;
@@ -265,6 +268,7 @@ fn pages_of_a_search_miss_and_repeat_nothing_and_periods_are_compared() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn links_lead_to_all_receipts_of_a_shift_and_only_to_returns_without_a_receipt() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;

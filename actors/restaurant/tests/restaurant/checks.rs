@@ -58,6 +58,7 @@ fn with_service(mut plan: Plan) -> Plan {
 }
 
 #[test]
+#[ignore = "slow"]
 fn equal_parts_add_up_to_the_penny_with_vat_and_service() {
     in_system(async {
         let mut items = numbered_dishes(2, 1);
@@ -83,6 +84,7 @@ fn equal_parts_add_up_to_the_penny_with_vat_and_service() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn invariant_r4_however_a_check_is_split_its_receipts_add_up_to_it() {
     in_system(async {
         let cafe = Cafe::open(with_service(Plan::of(1, numbered_dishes(10, 1)))).await;
@@ -121,6 +123,7 @@ fn invariant_r4_however_a_check_is_split_its_receipts_add_up_to_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn invariant_r7_a_merge_of_three_tables_is_whole_or_absent_after_a_kill() {
     in_system(async {
         let mut cafe = Cafe::open(Plan::cafe(0)).await;
@@ -168,6 +171,7 @@ fn invariant_r7_a_merge_of_three_tables_is_whole_or_absent_after_a_kill() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn one_of_two_tills_gets_the_check_and_keeps_it_until_a_supervisor_takes_it_over() {
     in_system(async {
         let mut cafe = Cafe::open(Plan::cafe(2)).await;
@@ -216,6 +220,7 @@ fn one_of_two_tills_gets_the_check_and_keeps_it_until_a_supervisor_takes_it_over
 }
 
 #[test]
+#[ignore = "slow"]
 fn invariant_r5_a_till_does_not_pay_an_order_whose_own_till_may_be_paying_it_offline() {
     in_system(async {
         let mut cafe = Cafe::open(Plan::cafe(2)).await;
@@ -263,6 +268,7 @@ fn what_an_offline_till_voids_and_bills_is_found_although_others_have_split_and_
 }
 
 #[test]
+#[ignore = "slow"]
 fn three_portions_are_sold_three_times_and_an_offline_till_sells_its_share() {
     in_system(async {
         let mut cafe = Cafe::open(Plan::cafe(5)).await;

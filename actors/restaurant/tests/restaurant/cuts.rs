@@ -149,6 +149,7 @@ fn a_ticket_cut_at_any_byte_is_printed_again_and_marked() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn invariant_r3_no_kind_of_cut_loses_a_ticket_or_doubles_it_unmarked() {
     let cuts = [Cut::PowerCycle, Cut::Closed, Cut::Silent];
     let kinds: Vec<_> = cuts.into_iter().flat_map(|cut| [(cut, "escpos"), (cut, "escpos-epson")]).collect();

@@ -68,6 +68,7 @@ async fn pay(till: &mut Terminal, receipt: u64, total: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_waiter_serves_two_tables_through_an_empty_roll_and_a_dead_server() {
     in_system(async {
         let mut cafe = Cafe::open(Plan { clock: Clock::system(), ..Plan::cafe(0) }).await;
@@ -145,6 +146,7 @@ fn a_waiter_serves_two_tables_through_an_empty_roll_and_a_dead_server() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn at_a_counter_the_first_dish_opens_an_order_and_only_a_supervisor_reopens_its_pre_bill() {
     in_system(async {
         let cafe = Cafe::open(Plan { clock: Clock::system(), ..Plan::cafe(0) }).await;
@@ -185,6 +187,7 @@ fn at_a_counter_the_first_dish_opens_an_order_and_only_a_supervisor_reopens_its_
 
 /// `tests/releases` runs this with the till of a release.
 #[test]
+#[ignore = "slow"]
 fn newer_and_older_tills_serve_online_orders_and_never_charge_a_prepaid_one() {
     in_system(async {
         let cafe = Cafe::open(Plan { clock: Clock::system(), ..Plan::cafe(0) }).await;

@@ -22,7 +22,7 @@ const TOKEN: &str = "token-of-the-print-server";
 
 #[test]
 #[ignore = "slow"]
-fn a_print_server_killed_twenty_times_accounts_for_two_hundred_tickets() {
+fn a_print_server_that_is_killed_again_and_again_accounts_for_every_ticket() {
     let seed = effort::first_seed();
     // Even in the gate, more tickets wait than the 30 that the board lists.
     let tickets: usize = effort::share(60, 200);

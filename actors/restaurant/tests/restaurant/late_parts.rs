@@ -59,6 +59,7 @@ async fn overpayments(cafe: &Cafe) -> usize {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_part_that_paid_for_a_dish_voided_elsewhere_is_an_incident() {
     in_system(async {
         let (mut cafe, order) = cut_off_order(1).await;
@@ -72,6 +73,7 @@ fn a_part_that_paid_for_a_dish_voided_elsewhere_is_an_incident() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_parts_are_of_as_many_portions_as_the_till_billed() {
     in_system(async {
         let (mut cafe, order) = cut_off_order(3).await;

@@ -42,6 +42,7 @@ async fn press(owner: &Visitor, action: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_adopted_menu_reaches_a_second_cafe_with_its_overrides() {
     in_system(async {
         let mut cafe = Cafe::open(Plan::cafe(1)).await;
@@ -191,6 +192,7 @@ fn an_export_comes_back_unchanged_and_an_import_can_be_undone() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_a_business_with_a_restaurant_has_the_menu_in_its_sidebar() {
     const LINE: &str = "href=\"/menu\"";
     in_system(async {

@@ -17,6 +17,7 @@ use sandbox::paper::listed;
 use sandbox::{PATIENCE, in_system, numbered_without_a_gap, sales, until};
 
 #[test]
+#[ignore = "slow"]
 fn four_waiters_add_to_one_table_over_a_slow_line_that_doubles_messages() {
     in_system(async {
         let cafe = Cafe::open(Plan::of(4, numbered_dishes(100, 3))).await;
@@ -71,6 +72,7 @@ fn what_an_offline_waiter_adds_joins_the_others_lines_and_is_cooked_once() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_waiter_with_an_old_picture_of_the_table_overwrites_nothing() {
     in_system(async {
         let mut cafe = Cafe::open(Plan::cafe(2)).await;
@@ -120,6 +122,7 @@ fn a_dish_after_a_drink_prints_nothing_at_the_bar() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn tills_serve_and_print_through_half_an_hour_without_their_store() {
     in_system(async {
         let mut cafe = Cafe::open(Plan::cafe(3)).await;

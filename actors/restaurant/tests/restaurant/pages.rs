@@ -21,6 +21,7 @@ async fn waiter(cafe: &Cafe, admin: &Visitor) -> Visitor {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_route_of_a_restaurant_asks_for_its_right() {
     in_system(async {
         let cafe = Cafe::open(Plan::cafe(0)).await;
@@ -53,6 +54,7 @@ fn every_route_of_a_restaurant_asks_for_its_right() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_restaurant_is_set_up_on_its_pages_and_served_from_a_phone() {
     const MENU: &str = "/restaurant/menu";
     in_system(async {

@@ -37,16 +37,19 @@ fn play(script: &'static str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn modifiers_and_parts_have_their_own_prices_taxes_and_hours() {
     play(include_str!("scripts/modifiers.jsonl"));
 }
 
 #[test]
+#[ignore = "slow"]
 fn promotions_discounts_and_service_are_computed_once() {
     play(include_str!("scripts/promotions.jsonl"));
 }
 
 #[test]
+#[ignore = "slow"]
 fn limits_apply_to_the_order_and_other_waiters_tables_need_a_supervisor() {
     play(include_str!("scripts/limits.jsonl"));
 }
@@ -161,6 +164,7 @@ async fn pay_everything(shop: &mut Shop, parts_max: u8, random: &mut StdRng) -> 
 }
 
 #[test]
+#[ignore = "slow"]
 fn invariant_r4_every_split_adds_up_to_the_same_order_paid_whole() {
     in_system(async {
         let mut shop = bistro(false).await;

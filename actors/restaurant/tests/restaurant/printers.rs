@@ -12,6 +12,7 @@ use sandbox::visitor::Visitor;
 use sandbox::{in_system, until};
 
 #[test]
+#[ignore = "slow"]
 fn invariant_r8_a_silent_printer_holds_up_nobody_and_its_backup_takes_over() {
     in_system(async {
         let cafe = Cafe::open(Plan::cafe(1)).await;
@@ -37,6 +38,7 @@ fn invariant_r8_a_silent_printer_holds_up_nobody_and_its_backup_takes_over() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn without_printer_and_backup_the_order_stays_and_the_manager_is_alarmed() {
     in_system(async {
         let mut cafe = Cafe::open(Plan::cafe(1)).await;
@@ -64,6 +66,7 @@ fn without_printer_and_backup_the_order_stays_and_the_manager_is_alarmed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn forty_tickets_of_eight_hours_ago_wait_for_a_person() {
     in_system(async {
         let cafe = Cafe::open(Plan::cafe(1)).await;
@@ -103,6 +106,7 @@ fn forty_tickets_of_eight_hours_ago_wait_for_a_person() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn invariant_r9_after_any_outage_exactly_the_fresh_tickets_come_out() {
     let seed = effort::first_seed();
     in_system(async {

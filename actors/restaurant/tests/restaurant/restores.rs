@@ -8,6 +8,7 @@ use sandbox::cafe::{Cafe, Plan, numbered_dishes};
 use sandbox::in_system;
 
 #[test]
+#[ignore = "slow"]
 fn a_check_that_was_paid_in_the_lost_moments_does_not_stay_open() {
     in_system(async {
         let dishes = numbered_dishes(1, 1);

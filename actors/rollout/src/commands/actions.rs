@@ -147,9 +147,10 @@ async fn check_runnable(program: &Path) -> anyhow::Result<()> {
 
 async fn ask_version(program: &Path) -> anyhow::Result<ReleaseVersion> {
     let asking = tokio::process::Command::new(program).arg("--version").kill_on_drop(true).output();
-    let ended = tokio::time::timeout(VERSION_TIMEOUT, asking).await.ok().and_then(Result::ok);
-    let output = ended.filter(|output| output.status.success());
-    let output = output.context("the program does not run here, so give its --version and --platform")?;
+    let advice = "the program does not run here, so give its --version and --platform";
+    let ended = tokio::time::timeout(VERSION_TIMEOUT, asking).await.context(advice)?;
+    let output = ended.context(advice)?;
+    anyhow::ensure!(output.status.success(), "{advice}: it ended with {}", output.status);
     let answer = String::from_utf8_lossy(&output.stdout);
     Ok(answer.trim().strip_prefix("store-node ").context("the program is not store-node")?.parse()?)
 }

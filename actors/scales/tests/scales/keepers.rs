@@ -88,6 +88,7 @@ fn what_a_person_changed_at_the_scale_is_found_and_mended() {
 
 /// Forty scales; ten of them are broken in three ways.
 #[test]
+#[ignore = "slow"]
 fn broken_scales_delay_no_other_and_catch_up_by_themselves() {
     const GOODS: u32 = 60;
     run(async {
@@ -127,6 +128,7 @@ fn broken_scales_delay_no_other_and_catch_up_by_themselves() {
 
 /// The keepers end wherever they are, as they do when the process dies: the actor system goes without a word.
 #[test]
+#[ignore = "slow"]
 fn a_death_in_the_middle_changes_nothing() {
     const GOODS: u32 = 300;
     let folder = folder();

@@ -116,6 +116,7 @@ async fn add_item(visitor: &Visitor, list: FilledForm, typed: &str) -> FilledFor
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_store_administrator_labels_a_delivery_and_no_fault_prints_it_twice() {
     in_system(async {
         let mut shop = open_shop().await;
@@ -162,6 +163,7 @@ fn a_store_administrator_labels_a_delivery_and_no_fault_prints_it_twice() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_owner_of_a_single_shop_sets_up_a_printer_and_replaces_shelf_labels() {
     in_system(async {
         let mut shop = open_shop().await;

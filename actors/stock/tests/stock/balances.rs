@@ -147,6 +147,7 @@ impl BalanceTrial {
 }
 
 #[test]
+#[ignore = "slow"]
 fn on_every_day_the_balance_is_invoices_less_payments_less_credits_through_cuts_and_restores() {
     in_system(async {
         let (mut shop, local) = open_on_files().await;

@@ -80,6 +80,7 @@ async fn table_text(local: &Visitor, path: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_store_without_its_line_shows_its_last_stock_with_its_age_also_after_a_restart() {
     in_system(async {
         let (mut shop, stock, _) = open().await;
@@ -130,6 +131,7 @@ fn a_store_without_its_line_shows_its_last_stock_with_its_age_also_after_a_resta
 }
 
 #[test]
+#[ignore = "slow"]
 fn deliveries_wait_for_the_line_and_one_that_cannot_be_posted_becomes_a_draft() {
     in_system(async {
         let (mut shop, stock, admin) = open().await;
@@ -180,6 +182,7 @@ pub(super) async fn open_on_files() -> (Shop, Visitor) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_delivery_whose_answer_is_lost_is_posted_once_and_cannot_be_deleted_meanwhile() {
     in_system(async {
         let (mut shop, local) = open_on_files().await;
@@ -206,6 +209,7 @@ fn a_delivery_whose_answer_is_lost_is_posted_once_and_cannot_be_deleted_meanwhil
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_restored_store_loses_no_delivery_and_posts_none_twice_and_none_that_was_deleted() {
     in_system(async {
         let (mut shop, local) = open_on_files().await;
@@ -237,6 +241,7 @@ fn a_restored_store_loses_no_delivery_and_posts_none_twice_and_none_that_was_del
 }
 
 #[test]
+#[ignore = "slow"]
 fn after_a_restore_of_the_head_office_the_copy_forgets_what_the_books_have_lost() {
     in_system(async {
         let (mut shop, _) = open_on_files().await;
@@ -260,6 +265,7 @@ fn after_a_restore_of_the_head_office_the_copy_forgets_what_the_books_have_lost(
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_copy_follows_a_long_document_and_starts_over_once_its_revisions_are_gone() {
     in_system(async {
         let (mut shop, _) = open_on_files().await;

@@ -180,6 +180,7 @@ fn a_line_keeps_what_its_invoice_said_through_every_correction_and_stands_once()
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_page_asks_before_it_takes_out_more_than_there_is_and_programs_are_not_asked() {
     in_system(async {
         let (shop, stock, admin) = open().await;

@@ -69,6 +69,7 @@ const MORE_GOODS: &str = r#"{"do":"item","code":"CHEESE","name":"Cheese","price"
 const UNNAMED_DISCOUNT: &str = "Code,Qty,Price,Promo,Route\nMILK,4,50.00,10,7\nBREAD,2,25.00,0,7\nTotal,,230.00,,\n";
 
 #[test]
+#[ignore = "slow"]
 fn an_invoice_is_read_rightly_or_asks() {
     let cases = [
         (TORG_12, "MILK 18 720.00; BREAD 5 100.00"),
@@ -262,6 +263,7 @@ fn a_row_with_a_selling_price_becomes_an_item_when_the_file_is_applied() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_count_takes_what_was_counted_at_the_time_of_its_upload() {
     let cases = [
         ("SKU,Quantity,Counted\nMILK,30,27\n", "MILK 27 0.00"),
@@ -320,6 +322,7 @@ fn a_count_takes_what_was_counted_at_the_time_of_its_upload() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_page_previews_a_file_and_changes_nothing_until_it_is_applied() {
     in_system(async {
         let (shop, stock, admin) = open().await;

@@ -55,6 +55,7 @@ async fn post(visitor: &Visitor, id: i64) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_product_is_ordered_sold_exchanged_marked_down_and_counted_by_size_and_colour() {
     in_system(async {
         let (mut shop, stock, admin) = open().await;

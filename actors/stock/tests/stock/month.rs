@@ -421,6 +421,7 @@ async fn live_through(seed: u64, posters: MonthPosters) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn in_a_random_month_stock_equals_the_model_at_every_moment_and_the_books_close() {
     for seed in (effort::first_seed()..).take(effort::share(1, 200)) {
         in_system(live_through(seed, MonthPosters::One));

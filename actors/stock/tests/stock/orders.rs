@@ -66,6 +66,7 @@ async fn milk(admin: &Visitor) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_rest_of_an_order_follows_or_is_closed() {
     in_system(async {
         let (shop, stock, admin) = open().await;

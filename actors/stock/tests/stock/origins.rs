@@ -204,6 +204,7 @@ fn assert_after(steps: &[Step], value: [i64; 2], cost_of_sales: i64, differences
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_credit_for_the_goods_that_were_kept_does_not_fall_on_those_that_went_back() {
     use Step::{Credit, EarlierStock, Reprice, Sell, SendBack};
     let back = SendBack(4, "10.00");

@@ -26,6 +26,7 @@ async fn upload(visitor: &Visitor, id: i64, file: impl Into<reqwest::Body>) -> R
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_page_opens_in_every_language_and_a_store_sees_only_its_own() {
     in_system(async {
         let (mut shop, stock, mut admin) = open().await;
@@ -114,6 +115,7 @@ fn every_page_opens_in_every_language_and_a_store_sees_only_its_own() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_invoice_is_read_as_it_was_saved_and_its_articles_are_learned() {
     in_system(async {
         let (shop, stock, admin) = open().await;

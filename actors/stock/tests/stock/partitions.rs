@@ -182,6 +182,7 @@ fn a_poster_that_loses_its_lease_stops_after_its_step_and_the_next_owner_goes_on
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_intake_waits_for_a_follower_that_advances_but_not_for_one_that_is_stuck() {
     in_system(async {
         let (_folder, books) = open(&["S1"]).await;

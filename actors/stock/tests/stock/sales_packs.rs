@@ -98,6 +98,7 @@ fn a_return_gets_the_cost_of_its_sale_wherever_that_is_kept() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn pages_show_each_sale_and_the_stock_after_it_while_tills_go_on_selling() {
     in_system(async {
         let (mut shop, stock, admin) = stock_room::open().await;

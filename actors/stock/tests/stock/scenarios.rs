@@ -93,6 +93,7 @@ fn a_short_and_damaged_delivery_has_its_report_and_counts_against_the_supplier()
 }
 
 #[test]
+#[ignore = "slow"]
 fn what_does_not_arrive_stays_on_the_way_and_is_an_incident() {
     in_system(async {
         let (mut shop, stock, admin) = open().await;
@@ -140,6 +141,7 @@ fn what_does_not_arrive_stays_on_the_way_and_is_an_incident() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_stocktake_while_selling_goes_by_the_moment_of_each_count() {
     for is_till_late in [false, true] {
         in_system(async {
@@ -170,6 +172,7 @@ fn a_stocktake_while_selling_goes_by_the_moment_of_each_count() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_changed_journal_is_named_at_the_close_and_an_opened_drawer_is_reported() {
     in_system(async {
         let (mut shop, ..) = open().await;

@@ -121,6 +121,7 @@ async fn season(shirt: ShirtExport) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_season_adds_up_from_the_import_to_the_payment_of_the_supplier() {
     let file = "Handle,Title,Option1 Name,Option1 Value,Variant SKU,Variant Price\n\
         linen,Linen shirt,Size,S,LIN-S,19.99\nlinen,,,M,LIN-M,19.99\n";

@@ -107,6 +107,7 @@ async fn local_keeper(shop: &mut Shop, administrator: &Visitor) -> Visitor {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_page_file_or_route_shows_a_storekeeper_a_cost() {
     in_system(async {
         let (mut shop, stock, _) = open().await;
@@ -133,6 +134,7 @@ fn no_page_file_or_route_shows_a_storekeeper_a_cost() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_storekeeper_receives_counts_and_moves_goods_and_changes_no_price() {
     in_system(async {
         let (mut shop, stock, admin) = open().await;

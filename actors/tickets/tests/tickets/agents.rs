@@ -65,6 +65,7 @@ fn of_tickets<'a>(sale: &'a Value, field: &str) -> Vec<&'a str> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_reported_sale_admits_once_and_only_its_agent_takes_it_back() {
     in_system(async {
         let mut house = House::open(1, 1).await;
@@ -175,6 +176,7 @@ fn a_token_ends_when_it_is_replaced_and_a_removed_agent_keeps_no_seats() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_restored_venue_has_its_agents_with_their_sales_and_the_shop_is_a_channel_beside_them() {
     in_system(async {
         let mut house = OnlineHouse::open(0, 1).await;

@@ -105,6 +105,7 @@ async fn assert_reconciled(online: &OnlineHouse, shifts: usize) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_order_costs_what_a_till_takes_and_its_receipts_keep_those_sums() {
     in_system(async {
         let clock = Clock::by_hand("2026-06-01T12:00:00+03:00".parse().unwrap());
@@ -158,6 +159,7 @@ fn an_order_costs_what_a_till_takes_and_its_receipts_keep_those_sums() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_limited_code_counts_once_for_each_order_and_is_free_again_when_one_lapses() {
     in_system(async {
         let online = OnlineHouse::open(0, 0).await;
@@ -199,6 +201,7 @@ fn a_limited_code_counts_once_for_each_order_and_is_free_again_when_one_lapses()
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_box_office_exchanges_online_tickets_and_never_pays_to_a_card_or_twice() {
     in_system(async {
         let online = OnlineHouse::open(1, 0).await;

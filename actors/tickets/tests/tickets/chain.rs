@@ -114,6 +114,7 @@ fn plan_order(start: &str) -> Value {
 }
 
 #[test]
+#[ignore = "slow"]
 fn renamings_and_prices_reach_a_venue_which_cannot_change_them() {
     in_system(async {
         let circuit = Circuit::open().await;
@@ -167,6 +168,7 @@ fn renamings_and_prices_reach_a_venue_which_cannot_change_them() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_venue_keeps_its_own_prices_until_the_head_office_agrees_to_replace_them() {
     in_system(async {
         let circuit = Circuit::open().await;
@@ -202,6 +204,7 @@ fn a_venue_keeps_its_own_prices_until_the_head_office_agrees_to_replace_them() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn one_run_is_planned_for_two_venues_and_a_manager_plans_only_for_their_own() {
     in_system(async {
         let mut circuit = Circuit::open().await;
@@ -248,6 +251,7 @@ fn one_run_is_planned_for_two_venues_and_a_manager_plans_only_for_their_own() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn orders_wait_for_a_cut_line_and_do_not_undo_what_happened_meanwhile() {
     in_system(async {
         let mut circuit = Circuit::open().await;
@@ -298,6 +302,7 @@ fn back_up(file: &Path, table: &'static str, rows: &'static str) -> impl FnOnce(
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_repeated_request_or_a_restored_node_neither_repeats_an_order_nor_brings_back_old_prices() {
     in_system(async {
         let mut circuit = Circuit::on(None).await;

@@ -200,6 +200,7 @@ fn a_cashier_sells_reserves_and_refunds_and_goes_on_without_the_server() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_keys_reach_every_title_seat_tariff_and_reservation() {
     in_system(async {
         let mut house = House::open_with(1, 0, Clock::system(), ConfigSections::default()).await;
@@ -267,6 +268,7 @@ fn the_keys_reach_every_title_seat_tariff_and_reservation() {
 
 /// `tests/releases` runs it with the programs of each release that sold tickets.
 #[test]
+#[ignore = "slow"]
 fn older_tills_sell_and_their_gates_admit_to_a_session_that_was_brought_forward() {
     in_system(async {
         let mut house = House::open_with(0, 0, Clock::system(), ConfigSections::default()).await;

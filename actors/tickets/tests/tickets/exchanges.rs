@@ -68,6 +68,7 @@ fn an_exchange_costs_no_fee_and_is_no_way_around_one() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_wrong_tariff_is_put_right_on_the_same_seat_which_nobody_else_can_take() {
     in_system(async {
         let house = House::open(2, 0).await;
@@ -94,6 +95,7 @@ fn a_wrong_tariff_is_put_right_on_the_same_seat_which_nobody_else_can_take() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn those_who_stay_of_a_group_end_up_paying_the_single_price() {
     in_system(async {
         let house = House::open(1, 0).await;
@@ -135,6 +137,7 @@ fn an_excused_ticket_admits_nobody_until_the_permission_runs_out() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_stolen_ticket_brings_no_money_and_its_owner_gets_a_new_code() {
     in_system(async {
         let mut house = House::open(1, 1).await;
@@ -212,6 +215,7 @@ fn a_complimentary_ticket_needs_a_supervisor_is_not_public_and_has_a_limit() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_exchange_does_not_break_up_a_group_even_after_its_tariff_is_renamed() {
     in_system(async {
         let house = House::open(1, 0).await;

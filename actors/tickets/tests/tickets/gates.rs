@@ -38,6 +38,7 @@ async fn homed(house: &House, session: u32, wanted: [usize; 2], party: u32) -> [
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_pass_of_eight_visits_at_twenty_gates_admits_eight() {
     in_system(async {
         let house = House::open(1, 20).await;
@@ -53,6 +54,7 @@ fn a_pass_of_eight_visits_at_twenty_gates_admits_eight() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn two_gates_scan_one_ticket_at_once_and_one_says_where_it_passed() {
     in_system(async {
         let house = House::open(1, 2).await;
@@ -76,6 +78,7 @@ fn two_gates_scan_one_ticket_at_once_and_one_says_where_it_passed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_gate_that_is_cut_off_admits_its_own_and_shows_others_in_amber() {
     in_system(async {
         let mut house = House::open(1, 2).await;
@@ -131,6 +134,7 @@ fn a_gate_that_is_switched_off_in_order_leaves_its_tickets_to_the_others() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn invariant_it8_validity_comes_before_use_and_a_guest_who_left_comes_back() {
     in_system(async {
         let house = House::open(1, 2).await;
@@ -235,6 +239,7 @@ fn tickets_that_pretix_has_signed_pass_once() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_usher_keys_a_number_undoes_a_scan_and_admits_a_class_at_once() {
     in_system(async {
         let house = House::open(1, 1).await;

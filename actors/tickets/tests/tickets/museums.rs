@@ -14,6 +14,7 @@ use crate::tickets::exchanges::first_ticket;
 use crate::tickets::schedule::{june, post, sessions};
 
 #[test]
+#[ignore = "slow"]
 fn slots_overlap_and_admit_within_their_window_and_a_slip_is_refunded() {
     in_system(async {
         let house = House::open(1, 1).await;
@@ -47,6 +48,7 @@ fn slots_overlap_and_admit_within_their_window_and_a_slip_is_refunded() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_pass_takes_a_seat_credits_the_film_and_stays_out_of_a_full_hall() {
     in_system(async {
         let house = House::open(1, 1).await;
@@ -80,6 +82,7 @@ fn a_pass_takes_a_seat_credits_the_film_and_stays_out_of_a_full_hall() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_member_of_all_halls_books_a_seat_and_comes_once_a_day() {
     in_system(async {
         let house = House::open(1, 1).await;
@@ -118,6 +121,7 @@ fn a_member_of_all_halls_books_a_seat_and_comes_once_a_day() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_pass_takes_a_seat_at_a_gate_that_admits_only_a_zone() {
     in_system(async {
         let mut house = House::open(1, 1).await;

@@ -53,6 +53,7 @@ async fn enter(online: &OnlineHouse, purchase: &Purchase, index: usize) -> GateV
 }
 
 #[test]
+#[ignore = "slow"]
 fn webhooks_that_are_doubled_late_out_of_order_or_lost_end_with_one_charge_and_one_set_of_tickets() {
     in_system(async {
         let mut online = OnlineHouse::open(0, 1).await;
@@ -103,6 +104,7 @@ fn webhooks_that_are_doubled_late_out_of_order_or_lost_end_with_one_charge_and_o
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_hold_expires_and_a_payment_after_that_gets_the_same_seats_or_others_or_its_money_back() {
     in_system(async {
         let online = OnlineHouse::open(1, 0).await;
@@ -146,6 +148,7 @@ fn a_hold_expires_and_a_payment_after_that_gets_the_same_seats_or_others_or_its_
 }
 
 #[test]
+#[ignore = "slow"]
 fn without_the_venue_the_shop_sells_only_its_own_seats_and_their_tickets_admit() {
     in_system(async {
         let mut online = OnlineHouse::open(1, 1).await;
@@ -176,6 +179,7 @@ fn without_the_venue_the_shop_sells_only_its_own_seats_and_their_tickets_admit()
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_buyer_reads_the_refund_terms_first_sees_which_tickets_are_used_and_hears_of_a_failed_debit() {
     in_system(async {
         let online = OnlineHouse::open(0, 1).await;

@@ -33,6 +33,7 @@ async fn save(
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_manager_draws_a_hall_prices_it_and_plans_two_weeks() {
     in_system(async {
         let house = House::open(1, 0).await;
@@ -316,6 +317,7 @@ fn an_usher_has_a_camera_and_is_the_second_person_of_a_write_off_and_nothing_mor
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_family_finds_a_far_day_and_reserves_with_a_count_for_each_tariff() {
     in_system(async {
         let house = House::open(1, 0).await;

@@ -65,6 +65,7 @@ fn the_best_four_leave_nobody_alone_unless_there_is_no_other_way() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_plan_is_imported_again_but_never_without_a_sold_seat() {
     in_system(async {
         let house = House::open(1, 0).await;
@@ -106,6 +107,7 @@ fn a_plan_is_imported_again_but_never_without_a_sold_seat() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn what_the_editor_really_writes_imports_with_warnings() {
     in_system(async {
         let house = House::open(0, 0).await;

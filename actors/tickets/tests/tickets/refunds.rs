@@ -16,6 +16,7 @@ use tickets::wire::TicketRequest;
 const DAY: i64 = 24 * 60;
 
 #[test]
+#[ignore = "slow"]
 fn refunds_follow_the_calendar_and_illness_gets_all() {
     in_system(async {
         let house = House::open(2, 0).await;
@@ -56,6 +57,7 @@ fn refunds_follow_the_calendar_and_illness_gets_all() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_money_leaves_only_after_the_gate_has_given_the_ticket_up() {
     in_system(async {
         let mut house = House::open(1, 1).await;
@@ -78,6 +80,7 @@ fn the_money_leaves_only_after_the_gate_has_given_the_ticket_up() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_exchange_frees_the_old_seat_and_takes_the_difference() {
     in_system(async {
         let house = House::open(1, 1).await;

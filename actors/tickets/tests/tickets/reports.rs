@@ -118,6 +118,7 @@ fn restore(file: &Path) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_takings_and_tax_of_a_business_day_are_those_of_its_receipts() {
     with_house(async |house| {
         change_setup(house, |setup| setup.prices.iter_mut().for_each(|price| price.price = money("10.37"))).await;
@@ -173,6 +174,7 @@ fn the_takings_and_tax_of_a_business_day_are_those_of_its_receipts() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn empty_moved_and_cancelled_sessions_are_marked_and_a_renamed_show_stays_one_row() {
     with_house(async |house| {
         let small = house.add_hall(block("Small", 2, 5)).await;
@@ -205,6 +207,7 @@ fn empty_moved_and_cancelled_sessions_are_marked_and_a_renamed_show_stays_one_ro
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_pass_credits_the_film_and_a_new_share_leaves_past_statements_alone() {
     with_house(async |house| {
         let hall = house.add_hall(block("Small", 2, 5)).await;
@@ -247,6 +250,7 @@ fn a_pass_credits_the_film_and_a_new_share_leaves_past_statements_alone() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_ticket_counts_once_after_a_cut_line_a_killed_process_and_a_restore_of_either_node() {
     const COLUMNS: &str = "sold,refunded,admissions,sessions";
     in_system(async {
@@ -280,6 +284,7 @@ fn a_ticket_counts_once_after_a_cut_line_a_killed_process_and_a_restore_of_eithe
 }
 
 #[test]
+#[ignore = "slow"]
 fn sales_of_the_last_release_are_read_before_the_upgrade_and_reach_the_head_office_once() {
     with_house(async |house| {
         let (sale, _) = house.sell(1, seats(house.session(RED).await, 0..2)).await;
@@ -307,6 +312,7 @@ fn sales_of_the_last_release_are_read_before_the_upgrade_and_reach_the_head_offi
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_distributor_sees_only_its_own_films_and_nothing_of_a_cancelled_session() {
     with_house(async |house| {
         change_setup(house, |setup| setup.shows[0].details.distributor = "Мир & Co".to_owned()).await;

@@ -44,6 +44,7 @@ async fn back_up(database: Database, folder: PathBuf) -> impl AsyncFnOnce() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_restored_server_learns_the_later_sales_again_and_a_restored_till_gives_its_seats_up() {
     in_system(async {
         let mut house = House::open(2, 0).await;

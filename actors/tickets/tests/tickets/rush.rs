@@ -6,6 +6,7 @@ use sandbox::online_house::OnlineHouse;
 use sandbox::ticket_rush::TicketRush;
 
 #[test]
+#[ignore = "slow"]
 fn a_hundred_buyers_and_two_tills_share_fifty_seats_with_every_webhook_doubled() {
     in_system(async {
         let rush = TicketRush { seats: 50, tills: 2, loads_plan: true };

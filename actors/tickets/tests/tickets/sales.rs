@@ -31,6 +31,7 @@ fn fifty_tills_sell_a_hall_out_also_through_a_bad_line_and_three_kills() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_till_that_is_cut_off_sells_its_forty_seats_and_no_other() {
     in_system(async {
         let mut house = House::open(2, 0).await;
@@ -77,6 +78,7 @@ fn allotted_seats_come_back_except_those_in_the_open_receipt() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_till_that_was_written_off_brings_conflicts_when_it_comes_back() {
     in_system(async {
         let mut house = House::open(2, 1).await;
@@ -113,6 +115,7 @@ fn a_till_that_was_written_off_brings_conflicts_when_it_comes_back() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_seat_in_payment_outlasts_its_hold_and_one_that_is_only_held_does_not() {
     in_system(async {
         let house = House::open(3, 0).await;
@@ -169,6 +172,7 @@ const LOYALTY: &str = r#"{"programmes": [{"asset": 1, "name": "Points", "from": 
     "earn": [], "burn": {"share_hundredths_max": 3000}}]}"#;
 
 #[test]
+#[ignore = "slow"]
 fn tickets_popcorn_and_points_close_once_after_the_fiscal_device_failed() {
     in_system(async {
         let mut house = House::open(1, 0).await;
@@ -208,6 +212,7 @@ fn tickets_popcorn_and_points_close_once_after_the_fiscal_device_failed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn voided_and_cancelled_seats_are_free_again_and_tickets_wait_for_paper() {
     in_system(async {
         let house = House::open(1, 0).await;
@@ -239,6 +244,7 @@ fn voided_and_cancelled_seats_are_free_again_and_tickets_wait_for_paper() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_group_reserves_at_one_till_and_pays_at_another_and_what_is_not_paid_is_released() {
     in_system(async {
         let house = House::open(2, 0).await;

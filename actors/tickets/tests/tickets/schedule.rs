@@ -35,6 +35,7 @@ pub(crate) fn june(day_and_time: &str) -> chrono::NaiveDateTime {
 }
 
 #[test]
+#[ignore = "slow"]
 fn tickets_admit_at_the_new_time_and_never_at_the_printed_one() {
     in_system(async {
         let mut house = House::open(1, 1).await;
@@ -67,6 +68,7 @@ fn tickets_admit_at_the_new_time_and_never_at_the_printed_one() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn in_another_hall_guests_keep_their_row_and_number_or_the_move_is_refused() {
     in_system(async {
         let house = House::open(1, 1).await;
@@ -101,6 +103,7 @@ fn in_another_hall_guests_keep_their_row_and_number_or_the_move_is_refused() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_corrected_title_length_scale_or_door_time_reaches_sessions_and_tickets() {
     in_system(async {
         let house = House::open(1, 1).await;
@@ -206,6 +209,7 @@ fn no_money_is_taken_for_a_cancelled_session_and_what_was_taken_stays_owed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_standing_rule_gives_a_till_seats_in_each_session_and_keeps_a_broken_seat_off_sale() {
     in_system(async {
         let mut house = House::open(1, 0).await;

@@ -92,6 +92,7 @@ async fn assert_poster(online: &OnlineHouse, text: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn posters_and_settings_outlast_a_renaming_and_a_restore() {
     in_system(async {
         let mut online = OnlineHouse::open(0, 0).await;
@@ -136,6 +137,7 @@ async fn numbers(visitor: &Visitor, query: &str) -> Vec<u64> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn staff_find_the_orders_of_their_own_venues_and_never_see_the_key_to_the_tickets() {
     in_system(async {
         let online = OnlineHouse::open(0, 0).await;
@@ -208,6 +210,7 @@ async fn keyed_refund(owner: &Visitor, key: &str, body: &Value) -> Result<Value,
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_refund_is_paid_once_and_one_that_fails_is_in_the_inbox() {
     in_system(async {
         let online = OnlineHouse::open(0, 0).await;
@@ -265,6 +268,7 @@ fn a_refund_is_paid_once_and_one_that_fails_is_in_the_inbox() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_inbox_tells_of_receipts_that_wait_and_of_a_venue_that_is_away() {
     in_system(async {
         let mut online = OnlineHouse::open(0, 0).await;

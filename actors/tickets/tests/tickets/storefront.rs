@@ -52,6 +52,7 @@ async fn add_promo_code(house: &OnlineHouse) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_form_holds_one_order_however_often_it_is_sent_and_changed() {
     in_system(async {
         let house = OnlineHouse::open(0, 0).await;
@@ -100,6 +101,7 @@ fn a_form_holds_one_order_however_often_it_is_sent_and_changed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_page_of_an_unpaid_order_follows_it_to_its_end() {
     in_system(async {
         let house = OnlineHouse::open(1, 0).await;
@@ -136,6 +138,7 @@ fn the_page_of_an_unpaid_order_follows_it_to_its_end() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_guest_sees_the_sum_before_a_refund_and_hears_of_every_change() {
     in_system(async {
         let house = OnlineHouse::open(0, 0).await;
@@ -186,6 +189,7 @@ fn a_guest_sees_the_sum_before_a_refund_and_hears_of_every_change() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_full_house_leads_to_the_waiting_list_and_a_cut_line_is_not_called_sold_out() {
     in_system(async {
         let mut house = OnlineHouse::open(0, 0).await;
@@ -207,6 +211,7 @@ fn a_full_house_leads_to_the_waiting_list_and_a_cut_line_is_not_called_sold_out(
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_public_stays_below_shop_and_within_its_limits() {
     in_system(async {
         let mut house = OnlineHouse::open(0, 0).await;

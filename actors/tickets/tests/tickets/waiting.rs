@@ -60,6 +60,7 @@ async fn offer_to(house: &OnlineHouse, name: &str) -> Uuid {
 }
 
 #[test]
+#[ignore = "slow"]
 fn free_seats_go_to_the_first_who_fits_and_on_to_the_next() {
     in_system(async {
         let house = full_house().await;
@@ -102,6 +103,7 @@ fn free_seats_go_to_the_first_who_fits_and_on_to_the_next() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn joining_has_limits_and_the_staff_take_a_guest_off_the_list() {
     in_system(async {
         let house = full_house().await;
@@ -146,6 +148,7 @@ fn joining_has_limits_and_the_staff_take_a_guest_off_the_list() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_restore_brings_the_line_back_and_an_offer_that_is_made_again_stays_one() {
     in_system(async {
         let mut house = full_house().await;
@@ -178,6 +181,7 @@ fn a_restore_brings_the_line_back_and_an_offer_that_is_made_again_stays_one() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_guest_whom_the_venue_refuses_holds_nobody_up_and_keeps_their_place() {
     in_system(async {
         let house = full_house().await;

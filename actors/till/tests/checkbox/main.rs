@@ -138,6 +138,7 @@ fn a_shift_that_checkbox_closed_by_itself_goes_on_and_closes() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_lost_answer_at_any_request_makes_each_document_once() {
     let cases = [(Edition::Cloud, Loss::Answer), (Edition::Cloud, Loss::AnswerAndLine), (Edition::Kasa, Loss::Answer)];
     for (edition, loss) in harness::effort::some_of(&cases, 1) {

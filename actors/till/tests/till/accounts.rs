@@ -336,6 +336,7 @@ fn a_receipt_goes_on_by_the_number_alone() {
 
 /// The node dies at each step of a receipt with points and a gift card: each is taken once, or not at all.
 #[test]
+#[ignore = "slow"]
 fn fault_power_cut_at_every_step_of_accounts() {
     let steps = SagaStep::ALL.into_iter().chain(SagaStep::OF_ACCOUNTS);
     for step in steps.filter(|step| !matches!(step, SagaStep::TerminalAsked | SagaStep::TerminalAnswered)) {

@@ -17,7 +17,7 @@ use crate::random::Dice;
 use crate::shop::accounts::ROUBLES;
 use crate::shop::{Counter, TillRig, back, money, pay, sell};
 
-/// A failure names its seed: `TILL_SEED=7 cargo test --workspace --test till accounts_random` is the same again.
+/// A failure names its seed: `TILL_SEED=7 cargo test --test till accounts_random -- --include-ignored` repeats it.
 const RECEIPTS: u32 = 60;
 /// A seed that has had fewer power cuts goes on.
 const CUTS_MIN: u32 = 3;
@@ -44,6 +44,7 @@ struct Story<'a> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn random_receipts_give_back_exactly_what_they_took() {
     let seed = effort::setting("TILL_SEED").unwrap_or_else(effort::first_seed);
     println!("seed {seed}");

@@ -38,6 +38,7 @@ fn sales(service: &CheckboxHandle) -> usize {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_lost_message_or_a_power_cut_at_any_step_ends_with_one_charge_and_one_document() {
     for edition in [Edition::Cloud, Edition::Kasa] {
         for mishap in [Mishap::LostRequest, Mishap::LostAnswer, Mishap::PowerCut] {

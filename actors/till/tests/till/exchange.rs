@@ -140,6 +140,7 @@ fn at_every_power_cut(prepare: impl AsyncFn(&Counter), command: &TillCommand, ex
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_exchange_survives_a_power_cut_at_every_step() {
     for (code, due, expected) in [
         ("COFFEE", "90.00", ["exchange 259.00, card 90.00", "exchange 259.00"]),

@@ -16,7 +16,7 @@ use till::SagaStep;
 use crate::agreement::agree;
 use crate::shop::{Counter, TillRig, back, close_shift, number, pay, percent, quantity, sell};
 
-/// A failure names its seed: `TILL_SEED=7 cargo test --workspace --test till random` is the same again.
+/// A failure names its seed: `TILL_SEED=7 cargo test --test till random -- --include-ignored` repeats it.
 const SHIFTS: usize = 30;
 const ACTS: u32 = 8;
 const CODES: [&str; 10] = ["MILK", "BREAD", "COFFEE", "CHOC", "BAG", "SHAMPOO", "APPLE", "CHEESE", "COLA", "BEER"];

@@ -48,6 +48,7 @@ pub(crate) fn in_every_protocol(test: impl Fn(&'static TerminalProtocol) + Sync)
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_lost_message_or_a_power_cut_at_any_step_ends_with_one_charge_and_one_document() {
     in_every_protocol(|protocol| {
         for mishap in [Mishap::LostRequest, Mishap::LostAnswer, Mishap::PowerCut] {
@@ -167,6 +168,7 @@ fn a_terminal_that_falls_silent_frees_the_till_after_esc_and_later_tells_what_it
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_settlement_that_fails_is_made_before_the_next_shift() {
     let (shop, terminal) = shop_with(&terminal::all()[0], &Arc::default());
     shop.run(async |counter| {

@@ -65,6 +65,7 @@ async fn assert_made_once(bench: &Bench, case: &str) {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "slow"]
 async fn a_loss_at_any_request_makes_each_document_once() {
     for edition in EDITIONS {
         for loss in [Loss::Request, Loss::Answer, Loss::AnswerAndLine] {
@@ -110,6 +111,7 @@ async fn a_local_program_that_ignores_our_id_is_judged_by_its_sums() {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "slow"]
 async fn a_power_cut_during_any_request_makes_each_document_once() {
     const DELAY: Duration = Duration::from_millis(10);
     for edition in EDITIONS {

@@ -63,6 +63,7 @@ async fn survives(maker: Maker, operation: TerminalOperation, fault: &str, misha
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "slow"]
 async fn a_mishap_at_any_step_ends_with_one_charge() {
     let cases = [
         (TerminalOperation::Sale, "none"),

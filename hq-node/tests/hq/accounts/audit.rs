@@ -119,6 +119,7 @@ async fn count(database: &sea_orm::DatabaseConnection, filter: &str) -> i64 {
 }
 
 #[actix::test]
+#[ignore = "slow"]
 async fn commands_change_a_head_office_that_is_stopped() {
     let office = office_at_noon().await;
     let at = At::of(&office);

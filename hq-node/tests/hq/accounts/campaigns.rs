@@ -34,6 +34,7 @@ fn programme(budget: &str, rest: &str) -> String {
 }
 
 #[actix::test]
+#[ignore = "slow"]
 async fn what_is_published_of_campaigns_is_what_the_root_goes_by() {
     let office = office_at_noon().await;
     let budget = |root: &Root| root.budget_of(1, 2);

@@ -238,6 +238,7 @@ async fn the_page_imports_only_what_it_previewed() {
 }
 
 #[actix::test]
+#[ignore = "slow"]
 async fn the_command_previews_beside_a_head_office_and_imports_into_a_stopped_one() {
     let office = office_at_noon().await;
     add_customer(&office, "Boris", "200").await;

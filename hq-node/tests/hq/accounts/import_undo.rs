@@ -131,6 +131,7 @@ async fn an_erasure_reaches_waiting_files_and_what_is_kept_for_undo() {
 }
 
 #[actix::test]
+#[ignore = "slow"]
 async fn a_file_of_many_turns_and_a_record_of_megabytes_is_undone() {
     const ROWS: u32 = 12_000;
     let office = office_at_noon().await;

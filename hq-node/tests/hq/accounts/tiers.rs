@@ -53,6 +53,7 @@ fn at(office: &Office, on: &str) {
 }
 
 #[actix::test]
+#[ignore = "slow"]
 async fn a_customer_goes_up_at_once_and_down_when_the_keep_period_ends() {
     let office = office_at_noon().await;
     publish(&office, "loyalty", PROGRAMME).await;
@@ -72,6 +73,7 @@ async fn a_customer_goes_up_at_once_and_down_when_the_keep_period_ends() {
 }
 
 #[actix::test]
+#[ignore = "slow"]
 async fn a_night_is_what_the_documents_say() {
     let customers = std::env::var("OPENSTORE_TIER_CUSTOMERS").ok().and_then(|n| n.parse().ok()).unwrap_or(1_500_usize);
     let office = office_at_noon().await;

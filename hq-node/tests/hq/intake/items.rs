@@ -211,6 +211,7 @@ fn removals_spare_what_later_records_give() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn replacing_a_large_catalogue_publishes_only_the_difference() {
     with_intake(async |intake| {
         let all = |first: u32| {

@@ -20,6 +20,7 @@ async fn finish(owner: &Visitor) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_cinema_becomes_a_cafe_with_its_own_dish_across_a_restart() {
     in_system(async {
         let folder = tempfile::tempdir().expect("a folder");
@@ -56,6 +57,7 @@ fn a_cinema_becomes_a_cafe_with_its_own_dish_across_a_restart() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_second_till_follows_a_shop_that_was_restored_as_a_whole() {
     in_system(async {
         let folder = tempfile::tempdir().expect("a folder");

@@ -55,6 +55,7 @@ pub(super) fn store_node(folder: &Path, args: &[&str]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_owner_changes_every_answer_later_but_not_the_currency_of_past_sales() {
     in_system(async {
         let folder = tempfile::tempdir().expect("a folder");

@@ -170,6 +170,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(10_000))]
 
     #[test]
+    #[ignore = "slow"]
     fn no_series_of_returns_leaves_the_customer_with_a_gain(
         lines in lines(),
         burn_hundredths in 0_i64..=100,

@@ -43,6 +43,7 @@ pub async fn same(above: &Database, below: &Database) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_dataset_goes_down_two_steps_and_changes_follow() {
     play(async {
         let dir = TempDir::new().unwrap();
@@ -91,6 +92,7 @@ fn cut_once(hub: &MemoryHub, cut_at: usize) -> (Arc<dyn Dial>, Arc<AtomicUsize>)
 const ROWS_ON_THE_WAY_MAX: usize = CHUNKS_IN_FLIGHT_MAX * CHUNK_ROWS_MAX;
 
 #[test]
+#[ignore = "slow"]
 fn a_first_load_cut_at_70_percent_goes_on_where_it_broke_off() {
     play(async {
         let dir = TempDir::new().unwrap();
@@ -109,6 +111,7 @@ fn a_first_load_cut_at_70_percent_goes_on_where_it_broke_off() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_change_cut_at_70_percent_is_seen_whole_and_what_had_come_does_not_come_again() {
     play(async {
         let dir = TempDir::new().unwrap();

@@ -32,6 +32,7 @@ async fn applied(server: &Server, till: u32, count: u64) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn both_sides_restarted_in_mid_stream_lose_and_double_nothing() {
     play(async {
         let dir = TempDir::new().unwrap();
@@ -105,6 +106,7 @@ fn a_wrong_token_is_refused_with_a_sentence() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_flipped_bit_closes_the_line_and_loses_nothing() {
     play(async {
         let dir = TempDir::new().unwrap();
@@ -240,6 +242,7 @@ fn the_upper_node_cuts_one_line_and_mends_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_slow_receiver_leaves_documents_on_disk() {
     play(async {
         let dir = TempDir::new().unwrap();

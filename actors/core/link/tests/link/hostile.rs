@@ -38,6 +38,7 @@ const UPGRADE: &str = "GET /link HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nCo
     Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n";
 
 #[test]
+#[ignore = "slow"]
 fn who_trickles_is_given_up_and_nobody_waits_for_him() {
     play(async {
         let dir = TempDir::new().unwrap();
@@ -142,14 +143,18 @@ const ROUNDS: usize = 18;
 const AT_ONCE: usize = 8;
 
 #[test]
+#[ignore = "slow"]
 fn a_flood_of_rubbish_leaves_memory_and_disk_flat() {
     if std::env::var_os(ALONE).is_none() {
         let name = "hostile::a_flood_of_rubbish_leaves_memory_and_disk_flat";
         let itself = std::env::current_exe().unwrap();
-        let flooded =
-            std::process::Command::new(itself).args(["--exact", name, "--nocapture"]).env(ALONE, "1").output().unwrap();
+        let flooded = std::process::Command::new(itself)
+            .args(["--exact", name, "--include-ignored", "--nocapture"])
+            .env(ALONE, "1")
+            .output()
+            .unwrap();
         let said = String::from_utf8_lossy(&flooded.stdout).into_owned() + &String::from_utf8_lossy(&flooded.stderr);
-        assert!(flooded.status.success(), "{said}");
+        assert!(flooded.status.success() && said.contains("1 passed"), "{said}");
         print!("{}", said.lines().filter(|line| line.starts_with("flooded")).collect::<Vec<_>>().join("\n"));
         return;
     }

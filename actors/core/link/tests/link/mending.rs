@@ -51,6 +51,7 @@ async fn alike(above: &Database, below: &Database) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_wrong_row_is_found_and_mended_and_only_it_comes_again() {
     play(async {
         let dir = TempDir::new().unwrap();
@@ -139,6 +140,7 @@ async fn backup(server: &Server, dir: &TempDir, name: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_head_office_that_was_set_back_brings_everybody_to_its_truth() {
     let told = set_back(2);
     assert!(told[0].contains("11 rows of items"), "{told:?}");
@@ -150,6 +152,7 @@ fn a_head_office_that_was_set_back_brings_everybody_to_its_truth() {
 
 /// Nobody is ahead of it when they meet again, and yet the same versions mean other rows: only a comparison shows it.
 #[test]
+#[ignore = "slow"]
 fn a_head_office_that_was_set_back_and_went_on_for_long_is_found_out_too() {
     let told = set_back(300);
     assert!(told[0].contains("18 rows of items"), "{told:?}");

@@ -18,6 +18,7 @@ fn a_till_that_lost_its_database_takes_its_documents_back_and_goes_on_after_them
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_store_of_yesterday_gets_its_day_back_from_above_and_from_below() {
     check(
         "sell 1 30
@@ -96,6 +97,7 @@ fn a_head_office_of_yesterday_is_sent_everything_again() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn both_went_back_to_different_times() {
     check(
         "sell 1 10

@@ -210,6 +210,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 400, ..ProptestConfig::default() })]
 
     #[test]
+    #[ignore = "slow"]
     fn every_document_is_applied_once_and_in_order(steps in prop::collection::vec(step(), 1..300)) {
         let mut world = World::new();
         for step in &steps {

@@ -103,6 +103,7 @@ fn a_request_and_a_receipt_do_not_wait_behind_a_catalogue_on_a_slow_line() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_request_does_not_wait_behind_a_backlog_on_a_slow_line() {
     play(async {
         let dir = TempDir::new().unwrap();

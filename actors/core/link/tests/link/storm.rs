@@ -72,6 +72,7 @@ async fn all_linked(downlinks: &ChildRef<Downlinks>) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_storm_comes_back_in_its_own_time_and_all_are_linked_again() {
     play(async {
         let dir = TempDir::new().unwrap();

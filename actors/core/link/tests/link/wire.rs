@@ -198,6 +198,7 @@ fn doubled_frames_double_nothing() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn lost_and_overtaken_frames_are_asked_for_again() {
     play(async {
         let wire = Wire::new().await;

@@ -104,10 +104,10 @@ fn main() -> ExitCode {
         return if mutants::are_noticed(&templates) { ExitCode::SUCCESS } else { ExitCode::FAILURE };
     }
     let first = asked.from.unwrap_or_else(effort::first_seed);
-    let short_run = if asked.includes_slow { SHORT_RUN_SEEDS } else { QUICK_SEEDS };
-    let seeds: Vec<u64> = (first..first + asked.seeds.unwrap_or(effort::share(short_run, LONG_RUN_SEEDS))).collect();
+    let count = if asked.includes_slow { effort::share(SHORT_RUN_SEEDS, LONG_RUN_SEEDS) } else { QUICK_SEEDS };
+    let seeds: Vec<u64> = (first..first + asked.seeds.unwrap_or(count)).collect();
     let ended = run_all(&templates, &seeds);
-    let tries_mutants = asked.seeds.is_none() && (asked.includes_slow || effort::is_long());
+    let tries_mutants = asked.seeds.is_none() && asked.includes_slow;
     if tries_mutants && !mutants::are_noticed(&templates) {
         return ExitCode::FAILURE;
     }

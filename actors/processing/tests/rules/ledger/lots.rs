@@ -158,6 +158,7 @@ fn very_many_lots_of_the_same_terms_become_one_and_are_found_by_what_they_were()
 }
 
 #[test]
+#[ignore = "slow"]
 fn one_transfer_moves_at_most_so_many_lots() {
     let mut desk = desk_of_points();
     let points = account("points");

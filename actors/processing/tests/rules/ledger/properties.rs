@@ -208,6 +208,7 @@ impl Pair {
 
 proptest! {
     #[test]
+    #[ignore = "slow"]
     fn the_books_are_what_the_naive_twin_says(steps in prop::collection::vec(any_step(), 0..80)) {
         let mut pair = Pair::new();
         for step in &steps {

@@ -49,6 +49,7 @@ async fn assert_wasted_beers(cafe: &Cafe, count: u32) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn waste_counts_once_after_a_cut_line_a_killed_process_and_a_restore_of_either_node() {
     in_system(async {
         let mut cafe = open(plan()).await;

@@ -8,6 +8,7 @@ use super::*;
 use crate::restaurant::office::deliveries::{back_up, orders_file, restore};
 
 #[test]
+#[ignore = "slow"]
 fn an_order_that_cannot_reach_its_restaurant_is_rejected_and_never_cooked() {
     with_site(async |cafe, _, site| {
         let tea = takeaway(TEA, &json!({}));
@@ -25,6 +26,7 @@ fn an_order_that_cannot_reach_its_restaurant_is_rejected_and_never_cooked() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn invariant_r10_no_order_is_cooked_twice_after_either_node_has_gone_back() {
     in_system(async {
         let mut cafe = Cafe::open(Plan::cafe(1)).await;

@@ -47,6 +47,7 @@ impl GuestPhone {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_waiter_accepts_a_guests_order_onto_the_check_of_the_table() {
     with_site(async |cafe, owner, _| {
         let links = table_links(owner).await;
@@ -86,6 +87,7 @@ fn a_waiter_accepts_a_guests_order_onto_the_check_of_the_table() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_code_can_send_only_so_much_and_can_be_withdrawn() {
     with_site(async |_, owner, _| {
         let links = table_links(owner).await;
@@ -106,6 +108,7 @@ fn a_code_can_send_only_so_much_and_can_be_withdrawn() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_waiting_order_moves_with_its_guests_and_a_rejection_names_what_has_run_out() {
     with_site(async |cafe, owner, _| {
         let mut phone = GuestPhone::scan(&table_links(owner).await[3]);

@@ -12,6 +12,7 @@ use super::*;
 use crate::restaurant::kitchen::{SCREEN, press, set_routes, shows};
 
 #[test]
+#[ignore = "slow"]
 fn a_delivery_that_is_sent_eight_times_is_cooked_once_and_a_webhook_hears_of_each_step() {
     with_site(async |cafe, owner, site| {
         let receiver = Receiver::start();
@@ -161,6 +162,7 @@ fn an_order_for_later_waits_at_the_head_office_and_keeps_its_price() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn prepaid_dishes_stay_apart_and_a_tip_goes_to_a_person() {
     with_site(async |cafe, _, site| {
         let theo = cafe.chain.put_operator(

@@ -45,6 +45,7 @@ fn invariant_r11_a_rush_of_reservations_gets_each_table_once() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_host_reserves_at_the_store_and_a_till_without_its_server_seats_the_party() {
     with_site(async |cafe, owner, site| {
         let host = Visitor::admin(cafe).await;

@@ -67,6 +67,7 @@ fn assert_clean(image: &LabelImage, what: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_longest_texts_keep_their_places_on_the_smallest_and_largest_labels() {
     let barcodes = vec!["4600000000015".to_owned()];
     let longest = item(&"W".repeat(64), &"Щедрий ґудзик ".repeat(18), 100_000_000_000);

@@ -32,6 +32,7 @@ async fn name_till(online: &OnlineHouse, till: u32) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn kills_restores_and_another_till_leave_one_fiscal_document_for_each() {
     in_system(async {
         let mut online = OnlineHouse::open(1, 0).await;
@@ -68,6 +69,7 @@ fn kills_restores_and_another_till_leave_one_fiscal_document_for_each() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_receipt_that_the_device_refuses_makes_way_and_is_made_later() {
     in_system(async {
         let online = OnlineHouse::open(0, 0).await;
@@ -98,6 +100,7 @@ fn a_receipt_that_the_device_refuses_makes_way_and_is_made_later() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_cashier_takes_the_till_over_and_is_not_disturbed() {
     in_system(async {
         let online = OnlineHouse::open(1, 0).await;

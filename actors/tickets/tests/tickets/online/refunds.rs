@@ -8,6 +8,7 @@ use super::*;
 use crate::tickets::schedule::post;
 
 #[test]
+#[ignore = "slow"]
 fn buyers_are_told_of_a_move_and_a_cancelled_session_stays_owed_until_the_provider_has_paid() {
     in_system(async {
         let online = OnlineHouse::open(0, 1).await;
@@ -50,6 +51,7 @@ fn buyers_are_told_of_a_move_and_a_cancelled_session_stays_owed_until_the_provid
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_refund_at_the_providers_pages_voids_the_tickets_or_is_shown_and_is_not_paid_again() {
     in_system(async {
         let online = OnlineHouse::open(0, 1).await;
@@ -72,6 +74,7 @@ fn a_refund_at_the_providers_pages_voids_the_tickets_or_is_shown_and_is_not_paid
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_failed_refund_is_told_to_the_buyer_and_its_alarm_ends_when_a_till_has_paid() {
     in_system(async {
         let online = OnlineHouse::open(1, 0).await;

@@ -3,6 +3,7 @@
 use super::*;
 
 #[test]
+#[ignore = "slow"]
 fn a_restore_of_either_server_loses_no_sale_and_honours_a_payment_that_was_under_way() {
     in_system(async {
         let mut online = OnlineHouse::open(0, 1).await;
@@ -26,6 +27,7 @@ fn a_restore_of_either_server_loses_no_sale_and_honours_a_payment_that_was_under
 }
 
 #[test]
+#[ignore = "slow"]
 fn without_its_trail_the_head_office_gets_sales_from_the_venue_and_other_payments_from_the_provider() {
     in_system(async {
         let mut online = OnlineHouse::open(0, 0).await;

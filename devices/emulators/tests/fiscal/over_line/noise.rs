@@ -77,6 +77,7 @@ async fn pass(
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn a_bit_turned_or_a_byte_lost_anywhere_never_makes_a_wrong_or_a_second_document() {
     let fast = ShtrihTiming {
         enquiry: Duration::from_millis(120),

@@ -112,6 +112,7 @@ proptest! {
     #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..Default::default() })]
 
     #[test]
+    #[ignore = "slow"]
     fn both_methods_find_what_an_exhaustive_search_finds(sale in random_sale(4, 8)) {
         let most = sale.exhaustive(&[]);
         let swept = sale.search(|problem, pieces| sweep::exact(problem, pieces, usize::MAX)).unwrap();
@@ -127,6 +128,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn a_proved_packing_of_a_longer_sale_gains_what_an_unlimited_sweep_does(sale in random_sale(9, 26)) {
         let packed = sale.search(listing::list_and_pack).filter(|packed| packed.is_exact);
         prop_assume!(packed.is_some());
