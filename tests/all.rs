@@ -2,7 +2,6 @@
 
 mod bad_input;
 mod countries;
-mod customer_orders;
 mod demo;
 mod faultproxy;
 mod features;

@@ -13,6 +13,10 @@ mod dispatch;
 mod fleet;
 #[path = "../hq-node/tests/hq/main.rs"]
 mod hq;
+#[path = "../actors/orders/tests/orders/main.rs"]
+mod orders;
+#[path = "../actors/print/tests/print/main.rs"]
+mod print;
 #[path = "../actors/promotions/tests/promotions/main.rs"]
 mod promotions;
 #[path = "../actors/receipts/tests/receipts/main.rs"]

@@ -17,6 +17,16 @@ LIBRARY_FILES = {"Cargo.toml", "Cargo.lock", "deny.toml"}
 SCRIPT_SUFFIXES = {".js", ".mjs", ".py"}
 # Tests read the examples in these folders.
 EXAMPLE_FOLDERS = {"docs", "deploy"}
+# These journeys of tests/all.rs need several features, but are mainly about one crate.
+JOURNEYS_OF = {
+    "backups": ("restoring",),
+    "cashier": ("screens", "touch"),
+    "demo": ("demo", "schemes"),
+    "exchange": ("partner_goods", "poslog", "set_retail"),
+    "fleet": ("supervision",),
+    "licence": ("licensing",),
+    "till": ("scenarios",),
+}
 
 
 @dataclass(frozen=True)
@@ -63,6 +73,8 @@ def test_selections(crate: Crate) -> list[str]:
         selections.append(f"--package tests --package {crate.name} {' '.join(targets)} --")
     if module := feature_module(crate):
         selections.append(f"--test features -- {module}::")
+    if journeys := JOURNEYS_OF.get(crate.name):
+        selections.append(f"--test all -- {' '.join(f'{journey}::' for journey in journeys)}")
     return selections
 
 
@@ -104,7 +116,7 @@ def steps_for(files: list[Path], crates: list[Crate]) -> list[str]:
 
 def selections_named(name: str, crates: list[Crate]) -> list[str]:
     selections = [selection for crate in crates if crate.name == name for selection in test_selections(crate)]
-    if f"\nmod {name};" in Path("tests/all.rs").read_text():
+    if not selections and f"\nmod {name};" in Path("tests/all.rs").read_text():
         selections.append(f"--test all -- {name}::")
     if not selections:
         sys.exit(f"{name} is neither a crate with tests nor a journey of tests/all.rs")

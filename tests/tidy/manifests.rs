@@ -308,6 +308,24 @@ fn every_file_of_tests_belongs_to_a_program() {
     none(findings);
 }
 
+/// `tests/run of NAME` finds a feature's tests by its folder, and `cargo test` must touch every feature.
+#[test]
+fn every_feature_has_a_quick_test_of_its_own() {
+    let has_quick_test = |source: &Source| {
+        let is_quick = |pair: &[Line]| pair[0].code.trim().ends_with("test]") && !pair[1].code.contains("#[ignore");
+        source.lines.windows(2).any(is_quick)
+    };
+    let mut findings = Vec::new();
+    for manifest in manifests().iter().filter(|manifest| manifest.folder.starts_with("actors/")) {
+        let folder = format!("{}/tests/", manifest.folder);
+        let is_tested = sources().iter().any(|source| source.path.starts_with(&folder) && has_quick_test(source));
+        if layer(&manifest.name) == FEATURE && !is_tested {
+            findings.push(format!("{folder}: it has no test that `cargo test` runs; add one"));
+        }
+    }
+    none(findings);
+}
+
 /// The supervisor catches panics by unwinding; a profile that aborts would take the whole node down with one actor.
 #[test]
 fn panics_unwind_in_every_profile() {
