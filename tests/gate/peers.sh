@@ -48,6 +48,14 @@ peer() {
     echo "$folder"
 }
 
+# Tells the steps where their checkers of libraries and scripts are.
+use_linters() {
+    install_missing
+    CARGO_DENY="$(peer deny from_crates cargo-deny 0.19.0)/bin/cargo-deny"
+    PYTHON_LINTERS="$(peer linters from_pypi "3, 13" ruff==0.17.8 mypy==2.5.0)/bin"
+    SCRIPT_LINTERS="$(peer eslint from_npm typescript@5.9.3 eslint@9.39.1 @eslint/js@9.39.1 globals@16.5.0)/node_modules"
+}
+
 # Tells the tests where their peers are.
 use_peers() {
     local makers

@@ -19,7 +19,7 @@ libraries() {
 
 # A library that gets other features is built a second time, with all that is above it.
 step_libraries() {
-    local twice deny
+    local twice
     libraries --workspace --edges normal,build >"$scratch/of-programs"
     libraries --workspace --edges normal,build,dev >"$scratch/of-tests"
     twice="$(comm -23 "$scratch/of-programs" "$scratch/of-tests")"
@@ -31,25 +31,23 @@ step_libraries() {
     [ -z "$twice" ] || fail "\`cargo install\` would build these again for hq-node; give both the same features: $twice"
     ! grep -E '^(web .*cheap-hashes|db .*scratch)' "$scratch/of-store" || fail "an installed program has a feature for tests"
 
-    deny="$(peer deny from_crates cargo-deny 0.19.0)"
-    "$deny/bin/cargo-deny" --locked check --deny unmatched-skip licenses bans sources
+    use_linters
+    "$CARGO_DENY" --locked check --deny unmatched-skip licenses bans sources
 }
 
 step_scripts() {
-    local linters python=(docs/screenshots docs/examples tests/gate)
-    install_missing
-    linters="$(peer linters from_pypi "3, 13" ruff==0.17.8 mypy==2.5.0)/bin"
-    "$linters/ruff" format --no-cache --line-length 120 --check "${python[@]}"
-    "$linters/ruff" check --no-cache --line-length 120 "${python[@]}"
-    "$linters/mypy" --strict --cache-dir "$scratch/mypy" "${python[@]}"
+    local python=(docs/screenshots docs/examples tests/gate)
+    use_linters
+    "$PYTHON_LINTERS/ruff" format --no-cache --line-length 120 --check "${python[@]}"
+    "$PYTHON_LINTERS/ruff" check --no-cache --line-length 120 "${python[@]}"
+    "$PYTHON_LINTERS/mypy" --strict --cache-dir "$scratch/mypy" "${python[@]}"
 
     # The scripts of pages carry their types in comments, so pages need no build step.
-    linters="$(peer eslint from_npm typescript@5.9.3 eslint@9.39.1 @eslint/js@9.39.1 globals@16.5.0)"
     mkdir "$scratch/scripts"
     cp tests/eslint.config.mjs actors/core/web/assets/{console,pickers,tables}.js "$scratch/scripts"
     cp actors/restaurant/assets/floor_editor.js "$scratch/scripts"
     cd "$scratch/scripts"
-    ln -s "$linters/node_modules" .
+    ln -s "$SCRIPT_LINTERS" .
     node_modules/.bin/eslint ./*.js
     node_modules/.bin/tsc --noEmit --allowJs --checkJs --strict --target es2022 --moduleDetection force ./*.js
     # The touch page is a module, and its service worker has other globals than a page.
@@ -69,7 +67,7 @@ step_scripts() {
 step_build() {
     local status=0
     # Downloads mostly wait, so they run beside the build. A step that lacks a peer tries again, and says why it fails.
-    use_peers >/dev/null 2>&1 &
+    (use_linters; use_peers) >/dev/null 2>&1 &
     # `--all-targets` would compile each library a second time, to look for benches within it.
     cargo build --locked --workspace --bins --tests --bench '*' --keep-going || status=$?
     wait
