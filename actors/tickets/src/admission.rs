@@ -271,6 +271,18 @@ pub(crate) fn check(
         None if scan.at < from => Err(GateVerdict::Early(from)),
         None if scan.at >= until => Err(GateVerdict::Late(until)),
         None if !is_right_gate => Err(GateVerdict::WrongGate(hall.to_owned())),
-        None => Ok(()),
+        None => session.map_or(Ok(()), |session| check_same_occasion(usage, from, session.ends)),
+    }
+}
+
+/// A guest who was scanned out may return to the same show, even if it is delayed. If it has been put off by more than
+/// its length, the ticket stays used until a manager admits the guest again.
+fn check_same_occasion(usage: &TicketUsage, doors: NaiveDateTime, ends: NaiveDateTime) -> Result<(), GateVerdict> {
+    let earliest_entry = doors - (ends - doors);
+    match usage.entries().next_back() {
+        Some(entry) if entry.at < earliest_entry && !usage.grant.is_pass() => {
+            Err(GateVerdict::Used(entry.at, entry.gate.clone()))
+        }
+        _ => Ok(()),
     }
 }

@@ -3,7 +3,7 @@
 use sandbox::house::*;
 use sandbox::in_system;
 use sandbox::visitor::Visitor;
-use tickets::admission::GateVerdict::{Admitted, Used};
+use tickets::admission::GateVerdict::{Admitted, Left, Used};
 
 use crate::tickets::schedule::{june, post, sessions};
 
@@ -53,6 +53,34 @@ fn enter_copies_and_a_move_of_guests_or_of_several_sessions_asks_first() {
         assert_eq!(starts().await, ["08 13:00", "08 16:00", "01 19:15"].map(june));
         agree_to(&admin, "/sessions/1", &question).await;
         assert_eq!(starts().await[0], june("09 10:00"));
+        house.close().await;
+    });
+}
+
+#[test]
+fn a_guest_who_was_scanned_out_returns_after_a_delay_but_not_on_another_day() {
+    in_system(async {
+        let house = House::open(1, 1).await;
+        let admin = Visitor::admin_of(&house.chain, &house.store).await;
+        house.plan(RED, "", [40]).await;
+        let (_, codes) = house.sell(1, seats(1, 0..2)).await;
+        for code in &codes {
+            assert_eq!(house.scan(FIRST_GATE, code, false).await, Admitted(None));
+            assert_eq!(house.scan(FIRST_GATE, code, true).await, Left);
+        }
+
+        post(&admin, CALENDAR, "do=change&sessions=1&minutes=30").await.unwrap();
+        house.pass(30).await;
+        house.agree().await;
+        assert_eq!(house.scan(FIRST_GATE, &codes[0], false).await, Admitted(None));
+
+        post(&admin, CALENDAR, "do=change&sessions=1&days=1").await.unwrap();
+        house.pass(24 * 60).await;
+        house.agree().await;
+        assert!(matches!(house.scan(FIRST_GATE, &codes[1], false).await, Used(..)));
+        post(&admin, "/sessions/1", "do=readmit").await.unwrap();
+        let admission = async || (house.scan(FIRST_GATE, &codes[1], false).await == Admitted(None)).then_some(());
+        sandbox::until("the gate has heard, and admits the guest", admission).await;
         house.close().await;
     });
 }
