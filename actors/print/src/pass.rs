@@ -42,6 +42,8 @@ pub(crate) struct PassOrder {
 pub(crate) struct PassDish {
     pub(crate) item: TicketItem,
     pub(crate) station: String,
+    /// Another ticket of the order may ask for the same portions.
+    pub(crate) is_repeat: bool,
     pub(crate) state: TicketState,
     pub(crate) ready_ms: Option<i64>,
 }
@@ -75,6 +77,7 @@ pub(crate) fn orders(jobs: &[PrintJob], state: impl Fn(&PrintJob) -> TicketState
             let shown = PassDish {
                 item: job.current_item(&dish),
                 station: job.ticket.station.clone(),
+                is_repeat: job.ticket.is_repeat,
                 state: if ready_ms.is_some() { TicketState::Ready } else { state(job) },
                 ready_ms,
             };

@@ -8,7 +8,7 @@ mod online;
 mod payment;
 mod tickets;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::{DateTime, FixedOffset};
 use domain::ids::{ItemCode, TillId};
@@ -46,6 +46,8 @@ pub(crate) struct DecisionContext<'a> {
     pub(crate) sequence: Option<u64>,
     /// The last command that each till is known to have stored.
     pub(crate) seen: &'a BTreeMap<TillId, u64>,
+    /// The origins of the lines that tills had before they fell silent. Only the server knows them.
+    pub(crate) at_silent_tills: Option<&'a BTreeSet<Uuid>>,
 }
 
 /// A command half decided: each event is applied at once, so that the next rule sees it.

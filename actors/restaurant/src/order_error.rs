@@ -15,6 +15,8 @@ pub enum OrderError {
     NotOnMenu(String),
     NotSoldNow(String),
     NoHalves(String),
+    /// The cashier's screen cannot ask for the parts of this combo.
+    NeedsChoices(String),
     TooFewChosen(String, u32),
     TooManyChosen(String, u32),
     /// The number says how many portions are left.
@@ -65,8 +67,8 @@ impl OrderError {
     pub fn message(&self, l10n: &Localizer) -> String {
         use OrderError::*;
         let (name, number) = match self {
-            NoTable(name) | NotOnMenu(name) | NotSoldNow(name) | NoHalves(name) | NotStored(name)
-            | TableTaken(name) => (name.as_str(), 0),
+            NoTable(name) | NotOnMenu(name) | NotSoldNow(name) | NoHalves(name) | NeedsChoices(name)
+            | NotStored(name) | TableTaken(name) => (name.as_str(), 0),
             TooFewChosen(name, number) | TooManyChosen(name, number) | Stopped(name, number) => {
                 (name.as_str(), *number)
             }

@@ -160,8 +160,8 @@ impl OrderReplica {
         let menu = &self.menu.content;
         let at = self.ports.clock.now();
         let till = Some(self.ports.till);
-        let decided =
-            decide(&self.floor, DecisionContext { menu, at, till, sequence: None, seen: &self.seen }, request);
+        let context = DecisionContext { menu, at, till, sequence: None, seen: &self.seen, at_silent_tills: None };
+        let decided = decide(&self.floor, context, request);
         let DecidedCommand { fact, order } =
             decided.map_err(|refusal| if is_in_doubt { OrderError::NoAnswer } else { refusal })?;
         if !fact.events.is_empty() {

@@ -237,6 +237,17 @@ impl Menu {
         Ok(portion)
     }
 
+    /// Returns whether the kitchen makes only parts of the dish, which a guest must choose.
+    pub(crate) fn is_made_of_choices(&self, dish: &Dish) -> bool {
+        let is_cooked = |modifier: &Modifier| {
+            let on_menu = modifier.item.as_ref().and_then(|code| self.dish(code));
+            modifier.station.is_some() || on_menu.is_some_and(|part| part.station.is_some())
+        };
+        let groups = dish.groups.iter().filter_map(|name| self.groups.get(name));
+        let mut required = groups.filter(|group| group.least > 0).flat_map(|group| &group.modifiers);
+        dish.station.is_none() && required.any(is_cooked)
+    }
+
     /// A new note leaves the price at which the portion was ordered.
     pub(crate) fn changed_portion(
         &self,
@@ -322,8 +333,10 @@ impl PortionDraft<'_> {
         let usual_station = on_menu.filter(|_| parent.is_none()).and_then(|dish| dish.station.clone());
         let mut kitchen_item = parent;
         if let Some(station) = modifier.station.clone().or(usual_station) {
+            // Whoever plates a side must know which dish it goes with.
+            let details = Vec::from_iter(parent.map(|parent| format!("({})", portion.cooked[parent].name)));
             kitchen_item = Some(portion.cooked.len());
-            portion.cooked.push(KitchenItem { station, name: name.clone(), details: Vec::new() });
+            portion.cooked.push(KitchenItem { station, name: name.clone(), details });
         } else if let Some(parent) = parent {
             portion.cooked[parent].details.push(name.clone());
         }

@@ -1,11 +1,11 @@
 //! The restaurant server: the one writer of a store's orders.
 //!
 //! A restart keeps all orders and the tickets that the print server does not have yet. It forgets only what the tills
-//! have seen, which they report again at once.
+//! have seen. Until a till reports that again, it is taken to have every order from before the restart.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use actix::Message;
 use db::trail::{Redo, TrailAction};
@@ -37,6 +37,7 @@ use crate::order_error::OrderError;
 use crate::recent_commands::RecentCommands;
 use crate::reports::{EntryLog, StoreRecords};
 use crate::store::{OrderStore, RowKind, WriteBatch};
+use crate::till_contacts::TillContacts;
 use crate::view::RestaurantView;
 use crate::wire::{OrderSyncRequest, OrderSyncResponse, version};
 
@@ -76,6 +77,7 @@ pub struct RestaurantServer {
     sequence: u64,
     recent: RecentCommands,
     seen: BTreeMap<TillId, u64>,
+    contacts: TillContacts,
     outgoing: OutgoingTickets,
     /// Tills that must print alone need the print server's routes. They are `None` until it has answered.
     routing: Option<VersionedRouting>,
@@ -166,8 +168,12 @@ impl RestaurantServer {
         let tickets = store.records(RowKind::Ticket, None).await.map_err(StartError::new)?;
         let recent = RecentCommands::after(store.newest_command().await.map_err(StartError::new)?);
         let seen = BTreeMap::new();
+        let mut contacts = TillContacts::default();
+        for till in store.records(RowKind::Till, None).await.map_err(StartError::new)? {
+            contacts.note(till, &floor, Instant::now());
+        }
         let outgoing = OutgoingTickets::of(tickets);
-        Ok(RestaurantServer { ports, floor, sequence, recent, seen, outgoing, routing: None })
+        Ok(RestaurantServer { ports, floor, sequence, recent, seen, contacts, outgoing, routing: None })
     }
 
     fn begin_commit(&self) -> PendingCommit {
@@ -194,6 +200,7 @@ impl RestaurantServer {
             till,
             sequence: Some(change.sequence + 1),
             seen: &self.seen,
+            at_silent_tills: None,
         }
     }
 
@@ -237,7 +244,8 @@ impl RestaurantServer {
         }
         let menu = self.ports.menu.borrow().clone();
         let now_ms = self.ports.clock.now_ms();
-        let context = self.context(change, &menu, till);
+        let at_silent_tills = self.contacts.lines_at_silent_tills(till, Instant::now());
+        let context = DecisionContext { at_silent_tills: Some(&at_silent_tills), ..self.context(change, &menu, till) };
         let decided = if self.outgoing.is_full() {
             without_new_dishes(request).and_then(|request| decide(&change.floor, context, &request))
         } else {
@@ -386,6 +394,9 @@ impl Handle<FromTill> for RestaurantServer {
         }
 
         let mut change = self.begin_commit();
+        if !self.contacts.knows(till) {
+            change.batch.put(RowKind::Till, till, &till);
+        }
         self.take_facts(&mut change, till, &mut report).await?;
         let has_tickets = !self.outgoing.is_full();
         if has_tickets {
@@ -407,6 +418,7 @@ impl Handle<FromTill> for RestaurantServer {
         if report.has_more {
             return Ok(OrderSyncResponse { has_tickets, ..OrderSyncResponse::default() });
         }
+        self.contacts.note(till, &self.floor, Instant::now());
         Ok(OrderSyncResponse { outcome, has_tickets, ..self.changes_for_till(&report) })
     }
 }

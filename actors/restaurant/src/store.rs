@@ -36,6 +36,8 @@ pub(crate) enum RowKind {
     Ticket,
     /// Only the server has it.
     Setup,
+    /// The server has one for each till that has ever reported.
+    Till,
     /// The rest are a till's.
     Menu,
     Seen,

@@ -78,6 +78,7 @@ screen-totals = Still to cook
 screen-sound-on = Sound is on
 screen-sound-off = Turn the sound on
 pass-title = Pass
+pass-repeat = REPEAT, possible duplicate
 pass-call = All ready
 pass-serve = Handed out
 board-title = Order board

@@ -78,6 +78,7 @@ screen-totals = Осталось приготовить
 screen-sound-on = Звук включён
 screen-sound-off = Включить звук
 pass-title = Раздача
+pass-repeat = ПОВТОР, возможен дубль
 pass-call = Всё готово
 pass-serve = Выдано
 board-title = Табло заказов

@@ -78,6 +78,7 @@ screen-totals = Залишилося приготувати
 screen-sound-on = Звук увімкнено
 screen-sound-off = Увімкнути звук
 pass-title = Роздача
+pass-repeat = ПОВТОР, можливий дубль
 pass-call = Усе готово
 pass-serve = Видано
 board-title = Табло замовлень

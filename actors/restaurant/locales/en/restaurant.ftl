@@ -4,6 +4,7 @@ refusal-no-table = There is no table "{ $name }".
 refusal-not-on-menu = "{ $name }" is not on the menu.
 refusal-not-sold-now = { $name } is not sold at this hour.
 refusal-no-halves = { $name } has no half portions.
+refusal-needs-choices = { $name } has parts to choose. Order it from the menu.
 refusal-too-few-chosen = { $name }: choose at least { $number }.
 refusal-too-many-chosen = { $name }: choose at most { $number }.
 refusal-stopped = { $name } is on the stop list: { $number } left.

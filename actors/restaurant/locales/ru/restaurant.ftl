@@ -4,6 +4,7 @@ refusal-no-table = Нет стола «{ $name }».
 refusal-not-on-menu = «{ $name }» нет в меню.
 refusal-not-sold-now = { $name }: в это время не продаётся.
 refusal-no-halves = { $name }: половинных порций нет.
+refusal-needs-choices = Для «{ $name }» нужно выбрать состав. Закажите через меню.
 refusal-too-few-chosen = { $name }: выберите не меньше { $number }.
 refusal-too-many-chosen = { $name }: выберите не больше { $number }.
 refusal-stopped = { $name } в стоп-листе, осталось: { $number }.

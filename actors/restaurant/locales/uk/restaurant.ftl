@@ -4,6 +4,7 @@ refusal-no-table = Немає столу «{ $name }».
 refusal-not-on-menu = «{ $name }» немає в меню.
 refusal-not-sold-now = { $name }: у цей час не продається.
 refusal-no-halves = { $name }: половинних порцій немає.
+refusal-needs-choices = Для «{ $name }» треба вибрати склад. Замовте через меню.
 refusal-too-few-chosen = { $name }: виберіть не менше { $number }.
 refusal-too-many-chosen = { $name }: виберіть не більше { $number }.
 refusal-stopped = { $name } у стоп-листі, залишилось: { $number }.

@@ -31,8 +31,13 @@ impl TicketRound {
 }
 
 impl DecisionContext<'_> {
-    /// Returns whether the rest of a till's backlog may still say that the line was sent (I-R3).
+    /// Returns whether a till may still say that it has sent the line alone (I-R3).
     fn may_be_printed(&self, line: &OrderLine) -> bool {
+        let is_at_silent_till = self.at_silent_tills.is_some_and(|origins| origins.contains(&line.id.origin));
+        (is_at_silent_till && line.sent < line.count) || self.is_from_unfinished_backlog(line)
+    }
+
+    fn is_from_unfinished_backlog(&self, line: &OrderLine) -> bool {
         let Some(mark) = line.backlog else { return false };
         line.sent < line.count && self.seen.get(&mark.till).is_none_or(|seen| *seen < mark.since)
     }
@@ -89,7 +94,7 @@ impl DecisionDraft<'_> {
     /// portions are sent as a repeat first, and their cancellation is right whether the kitchen had them or not.
     pub(super) fn repeat_before_void(&mut self, (id, count): LinePick) {
         let Some(FoundLine { order, line, .. }) = self.floor.line(id) else { return };
-        if !self.context.may_be_printed(line) {
+        if !self.context.is_from_unfinished_backlog(line) {
             return;
         }
         let order = order.head.id;
@@ -248,8 +253,9 @@ fn add_item(items: &mut Vec<TicketItem>, item: TicketItem) {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeMap;
+    use std::collections::{BTreeMap, BTreeSet};
     use std::sync::Arc;
+    use std::time::{Duration, Instant};
 
     use domain::ids::{ItemCode, TillId};
     use domain::item::Item;
@@ -258,6 +264,7 @@ mod tests {
     use messages::codec::{from_body, to_body};
     use messages::v1::kitchen::OrderKind;
     use messages::v1::settings::TaxRules;
+    use uuid::Uuid;
 
     use super::*;
     use crate::command::{MoveTarget, OrderCommand, Request};
@@ -267,6 +274,7 @@ mod tests {
     use crate::menu::{DishChoice, Menu};
     use crate::order::BacklogMark;
     use crate::setup::{ALL_ITEMS, MenuEntry, RestaurantSetup};
+    use crate::till_contacts::TillContacts;
 
     const MARK: BacklogMark = BacklogMark { till: TillId(1), since: 7 };
 
@@ -275,6 +283,7 @@ mod tests {
     struct Diner {
         floor: Floor,
         seen: BTreeMap<TillId, u64>,
+        at_silent_tills: BTreeSet<Uuid>,
     }
 
     impl Diner {
@@ -291,7 +300,9 @@ mod tests {
             let setup = RestaurantSetup { entries, ..RestaurantSetup::default() };
             let menu = Menu::of(&setup, std::iter::once(&soup), &TaxRules::default());
             let at = "2026-06-01T12:00:00Z".parse().expect("a time");
-            let context = DecisionContext { menu: &menu, at, till: None, sequence: Some(1), seen: &self.seen };
+            let seen = &self.seen;
+            let at_silent_tills = Some(&self.at_silent_tills);
+            let context = DecisionContext { menu: &menu, at, till: None, sequence: Some(1), seen, at_silent_tills };
             let fact = decide(&self.floor, context, &Request::new("Anna", command)).expect("it is accepted").fact;
             self.apply(&fact);
             fact
@@ -387,6 +398,27 @@ mod tests {
         assert_eq!(diner.clone().send(order), "1, REPEAT 2");
         diner.seen.insert(MARK.till, MARK.since);
         assert_eq!(diner.send(order), "3");
+    }
+
+    #[test]
+    fn only_the_lines_that_a_silent_till_has_are_repeats() {
+        let mut diner = Diner::default();
+        let order = diner.open();
+        diner.add(order, 2);
+        let till = TillId(2);
+        let last_report = Instant::now();
+        let mut contacts = TillContacts::default();
+        contacts.note(till, &diner.floor, last_report);
+        diner.add(order, 1);
+
+        let send = |sender, seconds| {
+            let at_silent_tills = contacts.lines_at_silent_tills(sender, last_report + Duration::from_secs(seconds));
+            Diner { at_silent_tills, ..diner.clone() }.send(order)
+        };
+        assert_eq!(send(None, 1), "3");
+        assert_eq!(send(None, 60), "1, REPEAT 2");
+        assert_eq!(send(Some(TillId(1)), 60), "1, REPEAT 2");
+        assert_eq!(send(Some(till), 60), "3", "the till is back, and has reported all");
     }
 
     #[test]

@@ -27,7 +27,8 @@ pub struct ExpectDirectSale {
 /// Returns whether any of the goods must be made or counted.
 ///
 /// # Errors
-/// [`OrderError::Stopped`] if the stop list has too little of one.
+/// [`OrderError::Stopped`] if the stop list has too little of one, and [`OrderError::NeedsChoices`] for a combo,
+/// of which nothing would be made.
 pub fn check_direct_sale<'a>(
     view: &RestaurantView,
     goods: impl Iterator<Item = (&'a ItemCode, Quantity)>,
@@ -40,6 +41,9 @@ pub fn check_direct_sale<'a>(
     let mut has_dishes = false;
     for (code, quantity) in quantities {
         let Some(dish) = view.menu.dish(code) else { continue };
+        if view.menu.is_made_of_choices(dish) {
+            return Err(OrderError::NeedsChoices(dish.name.clone()));
+        }
         let stock = view.floor.counts.stop_list.get(code);
         if let Some(stock) = stock.filter(|stock| i64::from(stock.left) * 1_000 < quantity.thousandths()) {
             return Err(OrderError::Stopped(dish.name.clone(), stock.left));

@@ -210,6 +210,7 @@ mod tests {
 
     use super::*;
     use crate::menu::{ChosenModifier, DiningOption, DishChoice, Menu};
+    use crate::portion::KitchenItem;
     use crate::setup::RestaurantSetup;
 
     fn item(name: &str, minor: i64) -> Item {
@@ -233,7 +234,8 @@ mod tests {
         let choice = DishChoice { modifiers: vec![side], ..DishChoice::plain("Chicken") };
         let portion = menu.portion(&menu.dishes[0], &choice, DiningOption::EatIn).expect("a portion");
 
-        let mut words = Vec::from_iter(portion.cooked.iter().map(|made| format!("{} at {}", made.name, made.station)));
+        let ticket = |made: &KitchenItem| format!("{}{} at {}", made.name, made.details.concat(), made.station);
+        let mut words = Vec::from_iter(portion.cooked.iter().map(ticket));
         words.extend(portion.items().iter().map(|sold| sold.price.to_string()));
         if EntryFinder::new(&setup.own_menu()).may_be_combo(&items[0]) {
             words.push("asked".to_owned());
@@ -243,8 +245,8 @@ mod tests {
 
     #[test]
     fn a_main_course_with_a_required_side_is_cooked_and_keeps_its_price() {
-        assert_eq!(served(None, Some("grill")), "Chicken at grill, Fries at fryer, 24.00, 0.00, asked");
-        assert_eq!(served(Some("oven"), Some(NONE)), "Chicken at oven, Fries at fryer, 24.00, 0.00");
+        assert_eq!(served(None, Some("grill")), "Chicken at grill, Fries(Chicken) at fryer, 24.00, 0.00, asked");
+        assert_eq!(served(Some("oven"), Some(NONE)), "Chicken at oven, Fries(Chicken) at fryer, 24.00, 0.00");
     }
 
     #[test]

@@ -1,14 +1,19 @@
-//! A till's backlog reaches the server only in part, or waits through a crash.
+//! A till's backlog reaches the server only in part or not at all, or waits through a crash.
 
 use domain::ids::TillId;
 use restaurant::command::{OrderCommand, Request};
+use restaurant::menu::DishChoice;
 use restaurant::order::Order;
+use restaurant::till_contacts::SILENCE_MAX;
 use sandbox::cafe::*;
 use sandbox::line::Faults;
 use sandbox::paper::listed;
+use sandbox::visitor::Visitor;
 use sandbox::{PATIENCE, in_system, until};
 use serde_json::json;
 use uuid::Uuid;
+
+use crate::restaurant::kitchen::{PASS, shows};
 
 #[test]
 fn a_dish_from_half_a_backlog_is_a_repeat_even_after_the_server_was_killed() {
@@ -40,6 +45,42 @@ fn a_dish_from_half_a_backlog_is_a_repeat_even_after_the_server_was_killed() {
         let paper = cafe.all_paper();
         assert_eq!(listed(paper.iter().filter(|copy| !copy.is_repeat)), "Borscht 1, Caesar salad 1");
         assert_eq!(listed(paper.iter().filter(|copy| copy.is_repeat)), "Borscht 1");
+        cafe.close().await;
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_course_that_a_silent_till_has_is_fired_as_a_repeat_even_after_the_server_was_killed() {
+    in_system(async {
+        let mut cafe = Cafe::open(Plan::cafe(2)).await;
+        let order = cafe.seat(1, "5").await;
+        for dish in [BORSCHT, BURGER] {
+            let choice = DishChoice::plain(dish);
+            cafe.run(1, OrderCommand::Add { order, check: None, choice, count: 1, seat: 1, course: None }).await;
+        }
+        cafe.run(1, OrderCommand::Send { order }).await;
+        cafe.printed(1).await;
+        cafe.agree().await;
+        cafe.link(2, false).await;
+        cafe.run(2, OrderCommand::Fire { order }).await;
+        until("the till prints", async || cafe.paper("grill").pop().filter(|copy| copy.is_whole)).await;
+
+        cafe.chain.crash_store(&cafe.store).await.expect("it starts again");
+        cafe.sees(0, "the order", |view| view.floor.orders.contains_key(&order)).await;
+        cafe.send(0, order, &[BEER]).await;
+        // The server counts silence in real time.
+        tokio::time::sleep(SILENCE_MAX).await;
+        cafe.run(0, OrderCommand::Fire { order }).await;
+
+        cafe.link(2, true).await;
+        cafe.agree().await;
+        cafe.printed(4).await;
+        let paper = cafe.all_paper();
+        assert_eq!(listed(paper.iter().filter(|copy| !copy.is_repeat)), "Borscht 1, Draught beer 0.5 l 1");
+        assert_eq!(listed(paper.iter().filter(|copy| copy.is_repeat)), "Burger 2");
+        let pass = shows(&Visitor::admin(&cafe).await, PASS, "Burger").await;
+        assert_eq!(pass.matches("REPEAT, possible duplicate").count(), 2);
         cafe.close().await;
     });
 }

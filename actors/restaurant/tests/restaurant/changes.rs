@@ -125,6 +125,17 @@ fn a_dish_from_the_cashiers_screen_keeps_to_the_stop_list_and_is_cooked() {
 }
 
 #[test]
+fn the_cashiers_screen_refuses_a_combo_whose_parts_it_cannot_ask_for() {
+    in_system(async {
+        let cafe = Cafe::open(Plan::cafe(1)).await;
+        let combo = ItemChoice::Code(ItemCode("61".to_owned()));
+        let sell = TillCommand::Sell { item: combo, quantity: Quantity::ONE, price: None, vat: None };
+        assert_eq!(cafe.key(1, sell).await.expect_err("nothing would be cooked").code(), "needs_choices");
+        cafe.close().await;
+    });
+}
+
+#[test]
 fn a_comp_a_cashiers_discount_and_a_walk_out_after_one_part_are_recorded() {
     in_system(async {
         let cafe = Cafe::open(Plan::cafe(1)).await;

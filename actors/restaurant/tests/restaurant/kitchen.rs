@@ -12,7 +12,7 @@ use sandbox::{in_system, until};
 use crate::restaurant::screens::light;
 
 pub(crate) const SCREEN: &str = "/kitchen/screen";
-const PASS: &str = "/kitchen/pass";
+pub(crate) const PASS: &str = "/kitchen/pass";
 const BOARD: &str = "/kitchen/board";
 
 /// Saves the café's printers, the screen "line", and routes as station, kind of order and outlet.

@@ -196,7 +196,8 @@ impl OnlineOrderRequest {
         if release.date_naive() == now.date_naive() {
             floor.counts.stop_list.clone_from(&front.stop_list);
         }
-        let context = DecisionContext { menu, at: now, till: None, sequence: Some(0), seen: &BTreeMap::new() };
+        let seen = &BTreeMap::new();
+        let context = DecisionContext { menu, at: now, till: None, sequence: Some(0), seen, at_silent_tills: None };
         let mut quoted = quote(&floor, context, &order)?;
         order.total = quoted.total();
         order.table = quoted.head.table;
