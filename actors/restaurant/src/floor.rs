@@ -176,7 +176,7 @@ impl Floor {
                     line.is_held &= line.course > *course;
                 }
             }
-            OrderEvent::Told { line, by, tickets, .. } => self.mark_cancelled((*line, by.unsigned_abs()), tickets)?,
+            OrderEvent::Told { line, by, tickets, .. } => self.mark_cancelled((*line, by.unsigned_abs()), tickets),
             OrderEvent::Ticketed(ticket) => self.order_mut(OrderId(ticket.order))?.tickets += 1,
             OrderEvent::Discounted { check, hundredths } => {
                 self.change_terms(*check, |check| check.set_discount(*hundredths))?
@@ -282,15 +282,23 @@ impl Floor {
         0
     }
 
-    /// Portions that are still wanted stay sent. Returns `None` if the line is gone.
-    fn mark_cancelled(&mut self, (id, count): LinePick, tickets: &[KitchenTicketId]) -> Option<()> {
-        let (check, index) = self.line_mut(id)?;
-        let line = &mut check.lines[index];
-        let still_wanted = line.count.min(line.sent);
-        line.sent = line.sent.saturating_sub(count).max(still_wanted);
-        line.tickets.extend(tickets);
-        check.lines.retain(|line| line.count > 0 || line.sent > 0);
-        Some(())
+    /// Portions that are still wanted stay sent. A late void may have hit another line of the same origin, so its
+    /// cancellation follows it there. Otherwise the kitchen would be told twice.
+    fn mark_cancelled(&mut self, (id, count): LinePick, tickets: &[KitchenTicketId]) {
+        let lines = self.checks().flat_map(|(_, check)| &check.lines);
+        let stand_ins = lines.filter(|line| line.id.origin == id.origin && line.id != id && line.sent > line.count);
+        let candidates = Vec::from_iter(std::iter::once(id).chain(stand_ins.map(|line| line.id)));
+
+        let mut left = count;
+        for candidate in candidates {
+            let Some((check, index)) = self.line_mut(candidate).filter(|_| left > 0) else { continue };
+            let line = &mut check.lines[index];
+            let cancelled = left.min(line.sent.saturating_sub(line.count));
+            line.sent -= cancelled;
+            left -= cancelled;
+            line.tickets.extend(tickets);
+            check.lines.retain(|line| line.count > 0 || line.sent > 0);
+        }
     }
 
     /// Voids the portions wherever they are by now. Returns how many of them are gone or being paid.

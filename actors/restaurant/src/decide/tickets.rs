@@ -323,7 +323,7 @@ mod tests {
 
         fn void(&mut self, order: OrderId, count: u32) -> OrderFact {
             let picks = self.picks(order, count);
-            self.run(OrderCommand::Void { picks, reason: String::new(), is_wasted: false })
+            self.run(OrderCommand::Void { picks, reason: "Mistake".to_owned(), is_wasted: false })
         }
 
         fn send(&mut self, order: OrderId) -> String {
@@ -427,6 +427,26 @@ mod tests {
         let order = diner.half_reported();
         assert_eq!(paper(&diner.clone().void(order, 1)), "");
         assert_eq!(paper(&diner.void(order, 2)), "REPEAT 2, -2");
+    }
+
+    #[test]
+    fn a_late_void_that_hits_another_line_of_its_origin_is_cancelled_once() {
+        let mut diner = Diner::default();
+        let [order, here, there] = [(); 3].map(|()| diner.open());
+        diner.add(order, 2);
+        diner.send(order);
+        let mut till = diner.clone();
+        let picks = diner.picks(order, 1);
+        diner.run(OrderCommand::Move { picks: picks.clone(), to: MoveTarget::Order(here) });
+        // At the server this takes the last portion whole, so the line that the till splits off never exists there.
+        let moved = till.run(OrderCommand::Move { picks, to: MoveTarget::Order(there) });
+        let voided = till.void(there, 1);
+        assert_eq!(paper(&voided), "-1");
+
+        diner.apply(&moved);
+        diner.apply(&voided);
+        let lines = diner.floor.checks().flat_map(|(_, check)| &check.lines);
+        assert_eq!(Vec::from_iter(lines.map(|line| (line.count, line.sent))), [(1, 1)], "nothing is left to cancel");
     }
 
     #[test]
