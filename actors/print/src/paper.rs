@@ -54,7 +54,8 @@ pub fn marks(job: &PrintJob, l10n: &Localizer) -> Vec<String> {
     let ticket = &job.ticket;
     let mut marks = Vec::new();
     if ticket.is_repeat {
-        marks.push(l10n.tr_with("ticket-repeat", [("number", ticket.number.as_str().into())]));
+        // It names no number, because another till may have printed the same dishes under its own.
+        marks.push(l10n.tr("ticket-repeat"));
     }
     if job.is_rerouted {
         marks.push(l10n.tr_with("ticket-rerouted", [("station", ticket.station.as_str().into())]));

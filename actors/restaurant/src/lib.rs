@@ -41,7 +41,7 @@ pub mod rights;
 pub mod server;
 pub mod setup;
 mod store;
-pub mod till_contacts;
+mod till_contacts;
 pub mod tree;
 pub mod tui;
 pub mod view;

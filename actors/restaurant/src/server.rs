@@ -168,10 +168,8 @@ impl RestaurantServer {
         let tickets = store.records(RowKind::Ticket, None).await.map_err(StartError::new)?;
         let recent = RecentCommands::after(store.newest_command().await.map_err(StartError::new)?);
         let seen = BTreeMap::new();
-        let mut contacts = TillContacts::default();
-        for till in store.records(RowKind::Till, None).await.map_err(StartError::new)? {
-            contacts.note(till, &floor, Instant::now());
-        }
+        let tills = store.records(RowKind::Till, None).await.map_err(StartError::new)?;
+        let contacts = TillContacts::at_start(tills, &floor);
         let outgoing = OutgoingTickets::of(tickets);
         Ok(RestaurantServer { ports, floor, sequence, recent, seen, contacts, outgoing, routing: None })
     }

@@ -407,7 +407,7 @@ mod tests {
         diner.add(order, 2);
         let till = TillId(2);
         let last_report = Instant::now();
-        let mut contacts = TillContacts::default();
+        let mut contacts = TillContacts::at_start(vec![till], &diner.floor);
         contacts.note(till, &diner.floor, last_report);
         diner.add(order, 1);
 

@@ -4,7 +4,6 @@ use domain::ids::TillId;
 use restaurant::command::{OrderCommand, Request};
 use restaurant::menu::DishChoice;
 use restaurant::order::Order;
-use restaurant::till_contacts::SILENCE_MAX;
 use sandbox::cafe::*;
 use sandbox::line::Faults;
 use sandbox::paper::listed;
@@ -50,7 +49,6 @@ fn a_dish_from_half_a_backlog_is_a_repeat_even_after_the_server_was_killed() {
 }
 
 #[test]
-#[ignore = "slow"]
 fn a_course_that_a_silent_till_has_is_fired_as_a_repeat_even_after_the_server_was_killed() {
     in_system(async {
         let mut cafe = Cafe::open(Plan::cafe(2)).await;
@@ -69,8 +67,6 @@ fn a_course_that_a_silent_till_has_is_fired_as_a_repeat_even_after_the_server_wa
         cafe.chain.crash_store(&cafe.store).await.expect("it starts again");
         cafe.sees(0, "the order", |view| view.floor.orders.contains_key(&order)).await;
         cafe.send(0, order, &[BEER]).await;
-        // The server counts silence in real time.
-        tokio::time::sleep(SILENCE_MAX).await;
         cafe.run(0, OrderCommand::Fire { order }).await;
 
         cafe.link(2, true).await;
