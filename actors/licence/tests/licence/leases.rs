@@ -127,6 +127,20 @@ fn invariant_il5_stores_and_tills_refuse_older_foreign_and_self_signed_documents
 }
 
 #[test]
+fn a_store_refuses_an_earlier_allotment_of_the_same_licence() {
+    let mut pool = SeatPool::new(SecretKey::generate());
+    let mut store = Store::new("A");
+    install(&mut pool, 1, 3);
+    let earlier = store.ask(&mut pool, START_MS);
+    store.accept(earlier.clone(), START_MS).unwrap();
+
+    let later_ms = START_MS + 2 * DAY_MS;
+    let renewed = store.ask(&mut pool, later_ms);
+    store.accept(renewed, later_ms).unwrap();
+    assert_eq!(store.accept(earlier, later_ms), Err(LicenceReason::Older));
+}
+
+#[test]
 fn a_product_or_module_that_was_not_bought_gets_no_seat() {
     let mut pool = SeatPool::new(SecretKey::generate());
     let mut store = Store::new("A");

@@ -446,6 +446,21 @@ fn another_device_at_the_address_is_noticed_when_it_is_met() {
 }
 
 #[test]
+fn a_scale_that_is_emptied_while_it_stays_in_contact_is_noticed_by_its_count() {
+    let mut world = World::new(1, true);
+    world.happens(Event::Want((1..=9).map(|plu| (plu, 100)).collect()));
+    for _ in 0..9 {
+        world.step(Fate::Good);
+    }
+    assert!(world.machine.is_equal());
+    world.happens(Event::Emptied);
+    for _ in 0..30 {
+        world.step(Fate::Good);
+    }
+    assert_eq!(world.scale.len(), 9);
+}
+
+#[test]
 fn a_plan_of_which_nothing_fits_empties_no_scale() {
     let mut world = World::new(1, true);
     world.happens(Event::Want((1..=4).map(|plu| (plu, 100)).collect()));
