@@ -276,7 +276,7 @@ pub(crate) fn check(
 }
 
 /// A guest who was scanned out may return to the same show, even if it is delayed. If it has been put off by more than
-/// its length, the ticket stays used until a manager admits the guest again.
+/// the time from its doors to its end, the ticket stays used until a manager admits the guest again.
 fn check_same_occasion(usage: &TicketUsage, doors: NaiveDateTime, ends: NaiveDateTime) -> Result<(), GateVerdict> {
     let earliest_entry = doors - (ends - doors);
     match usage.entries().next_back() {
