@@ -74,6 +74,7 @@ screen-bump = Ready
 screen-more = More tickets wait:
 screen-recall = Recall
 screen-noted = Noted
+screen-repeats = REPEAT
 screen-totals = Still to cook
 screen-sound-on = Sound is on
 screen-sound-off = Turn the sound on

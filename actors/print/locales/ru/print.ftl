@@ -74,6 +74,7 @@ screen-bump = Готово
 screen-more = Ещё марок в очереди:
 screen-recall = Вернуть
 screen-noted = Принято
+screen-repeats = ПОВТОР
 screen-totals = Осталось приготовить
 screen-sound-on = Звук включён
 screen-sound-off = Включить звук

@@ -74,6 +74,7 @@ screen-bump = Готово
 screen-more = Ще марок у черзі:
 screen-recall = Повернути
 screen-noted = Прийнято
+screen-repeats = ПОВТОР
 screen-totals = Залишилося приготувати
 screen-sound-on = Звук увімкнено
 screen-sound-off = Увімкнути звук

@@ -84,7 +84,7 @@ pub(super) async fn watch(page: KitchenPage, FormBody(form): FormBody<Lenient<Pa
 
     let mut totals = DishTotals::new();
     for dish in open.iter().flat_map(|order| &order.dishes).filter(|dish| dish.ready_ms.is_none()) {
-        *totals.entry(&dish.item.name).or_default() += i64::from(dish.item.count);
+        totals.entry(&dish.item.name).or_default().add(dish.item.count, dish.is_repeat);
     }
     let cards = open.iter().take(CARDS_MAX).map(|order| card(order, page.clock.now_ms())).collect();
     fragment(&PassTemplate { l10n: &page.l10n, cards, more: open.len().saturating_sub(CARDS_MAX), totals, served })

@@ -35,7 +35,20 @@ pub(super) const RECALLS_MAX: usize = 8;
 
 pub(super) type KitchenPage = Page<ServeGuests, PrintServer>;
 /// It has the portions that are still to cook, by the names of their dishes.
-pub(super) type DishTotals<'a> = BTreeMap<&'a str, i64>;
+pub(super) type DishTotals<'a> = BTreeMap<&'a str, DishTotal>;
+
+/// Repeats are counted apart, because they may be the same portions as others.
+#[derive(Default)]
+pub(super) struct DishTotal {
+    pub(super) plain: i64,
+    pub(super) repeats: i64,
+}
+
+impl DishTotal {
+    pub(super) fn add(&mut self, count: i32, is_repeat: bool) {
+        *(if is_repeat { &mut self.repeats } else { &mut self.plain }) += i64::from(count);
+    }
+}
 
 pub(super) async fn list(page: KitchenPage) -> HttpResult {
     let status = page.status.borrow().clone();
@@ -190,9 +203,9 @@ fn open_portions<'a>(open: &[&'a PrintJob]) -> DishTotals<'a> {
     let mut totals = DishTotals::new();
     for job in open.iter().filter(|job| !job.copy.as_ref().is_some_and(|copy| is_here(copy.of))) {
         for (index, item) in job.ticket.items.iter().enumerate().filter(|(index, _)| !job.ticked.contains(index)) {
-            *totals.entry(&item.name).or_default() += i64::from(job.portions_left(index));
+            totals.entry(&item.name).or_default().add(job.portions_left(index), job.ticket.is_repeat);
         }
     }
-    totals.retain(|_, count| *count > 0);
+    totals.retain(|_, total| total.plain + total.repeats > 0);
     totals
 }

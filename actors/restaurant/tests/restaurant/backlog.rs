@@ -77,6 +77,7 @@ fn a_course_that_a_silent_till_has_is_fired_as_a_repeat_even_after_the_server_wa
         assert_eq!(listed(paper.iter().filter(|copy| copy.is_repeat)), "Burger 2");
         let pass = shows(&Visitor::admin(&cafe).await, PASS, "Burger").await;
         assert_eq!(pass.matches("REPEAT, possible duplicate").count(), 2);
+        assert!(pass.contains("REPEAT <b>2</b>"), "the totals count repeats apart: {pass}");
         cafe.close().await;
     });
 }
