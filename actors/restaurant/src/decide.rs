@@ -8,7 +8,7 @@ mod online;
 mod payment;
 mod tickets;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use chrono::{DateTime, FixedOffset};
 use domain::ids::{ItemCode, TillId};
@@ -23,6 +23,7 @@ use crate::floor::Floor;
 use crate::menu::Menu;
 use crate::order::{Check, CheckId, GuestDetails, LineTerms, Order, OrderHead, OrderId, derived};
 use crate::order_error::OrderError;
+use crate::till_contacts::TillContact;
 
 pub(crate) use lines::{COUNT_MAX, require_notes};
 pub(crate) use online::quote;
@@ -46,8 +47,8 @@ pub(crate) struct DecisionContext<'a> {
     pub(crate) sequence: Option<u64>,
     /// The last command that each till is known to have stored.
     pub(crate) seen: &'a BTreeMap<TillId, u64>,
-    /// The origins of the lines that tills had before they fell silent. Only the server knows them.
-    pub(crate) at_silent_tills: Option<&'a BTreeSet<Uuid>>,
+    /// These tills may be sending dishes alone. Only the server knows them.
+    pub(crate) silent_tills: &'a [&'a TillContact],
 }
 
 /// A command half decided: each event is applied at once, so that the next rule sees it.

@@ -12,6 +12,7 @@ use uuid::Uuid;
 
 use crate::bill::BillRow;
 use crate::command::CheckPayment;
+use crate::course::CourseLimit;
 use crate::online::inbox::OnlineEvent;
 use crate::order::{
     BacklogMark, CheckId, GuestDetails, LineId, LinePick, LineTerms, OrderHead, OrderId, OrderLine, PaymentClaim, times,
@@ -93,6 +94,8 @@ pub enum OrderEvent {
     Told {
         line: LineId,
         by: i32,
+        #[serde(default, skip_serializing_if = "CourseLimit::is_all")]
+        up_to: CourseLimit,
         tickets: Vec<KitchenTicketId>,
         about: LineLabel,
     },
@@ -159,6 +162,13 @@ pub enum OrderEvent {
         lines: Vec<LinePick>,
     },
     Online(OnlineEvent),
+    /// The kitchen was told to make the next courses of set menus that it has begun.
+    CoursesTold {
+        pick: LinePick,
+        up_to: CourseLimit,
+        tickets: Vec<KitchenTicketId>,
+        about: LineLabel,
+    },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -190,16 +200,19 @@ impl LineChange {
     }
 }
 
-/// Names a line in an incident, should it be gone when its event arrives.
+/// Describes a line as it was, should it be gone when its event arrives.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LineLabel {
     pub place: String,
     pub name: String,
+    /// The kitchen had all its portions. Earlier tills do not say.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_sent: bool,
 }
 
 impl LineLabel {
     pub(crate) fn of(head: &OrderHead, line: &OrderLine) -> LineLabel {
-        LineLabel { place: head.place(), name: line.portion.full_name() }
+        LineLabel { place: head.place(), name: line.portion.full_name(), is_sent: line.sent >= line.count }
     }
 
     pub(crate) fn incident(&self, kind: IncidentKind, count: u32) -> OrderIncident {

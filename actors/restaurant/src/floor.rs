@@ -4,6 +4,7 @@
 //! still makes sense, loses no line, and reports the rest.
 
 mod changes;
+mod kitchen;
 mod payment;
 
 use std::collections::BTreeMap;
@@ -11,7 +12,6 @@ use std::sync::Arc;
 
 use domain::ids::{ItemCode, ReceiptId, TillId};
 use domain::money::Money;
-use messages::v1::kitchen::KitchenTicketId;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -126,12 +126,16 @@ impl Floor {
     pub fn apply(&mut self, event: &OrderEvent, sequence: u64) -> Vec<OrderIncident> {
         match event {
             OrderEvent::Added { to, line } => self.add(to, line),
-            OrderEvent::Told { line, by, tickets, about } if *by > 0 => {
-                let unbilled = self.mark_sent((*line, by.unsigned_abs()), tickets);
+            OrderEvent::Told { line, by, up_to, tickets, about } if *by > 0 => {
+                let unbilled = self.mark_sent((*line, by.unsigned_abs()), *up_to, tickets);
+                incident_if_any(about, IncidentKind::Unbilled, unbilled)
+            }
+            OrderEvent::CoursesTold { pick, up_to, tickets, about } => {
+                let unbilled = self.mark_courses_sent(*pick, *up_to, tickets);
                 incident_if_any(about, IncidentKind::Unbilled, unbilled)
             }
             OrderEvent::Voided(pick, about) => {
-                let missed = self.void_traced(*pick);
+                let missed = self.void_traced(*pick, about);
                 incident_if_any(about, IncidentKind::VoidMissed, missed)
             }
             OrderEvent::Paid(payment) => Vec::from_iter(self.pay(payment)),
@@ -169,14 +173,10 @@ impl Floor {
                 }
                 self.relocate(*pick, *split, to, *seats, sequence)?
             }
-            OrderEvent::Fired { order, course } => {
-                let order = self.order_mut(*order)?;
-                order.fired = order.fired.max(*course);
-                for line in order.checks.iter_mut().flat_map(|check| &mut check.lines) {
-                    line.is_held &= line.course > *course;
-                }
+            OrderEvent::Fired { order, course } => self.order_mut(*order)?.fire(*course),
+            OrderEvent::Told { line, by, up_to, tickets, .. } => {
+                self.mark_cancelled((*line, by.unsigned_abs()), *up_to, tickets)
             }
-            OrderEvent::Told { line, by, tickets, .. } => self.mark_cancelled((*line, by.unsigned_abs()), tickets),
             OrderEvent::Ticketed(ticket) => self.order_mut(OrderId(ticket.order))?.tickets += 1,
             OrderEvent::Discounted { check, hundredths } => {
                 self.change_terms(*check, |check| check.set_discount(*hundredths))?
@@ -209,6 +209,7 @@ impl Floor {
                 self.counts.stop_list.remove(item);
             }
             OrderEvent::Added { .. }
+            | OrderEvent::CoursesTold { .. }
             | OrderEvent::Voided(..)
             | OrderEvent::Paid(_)
             | OrderEvent::Noted(_)
@@ -261,51 +262,13 @@ impl Floor {
         incidents
     }
 
-    /// Returns how many of the portions are on no check, and cannot be cancelled either.
-    fn mark_sent(&mut self, (id, count): LinePick, tickets: &[KitchenTicketId]) -> u32 {
-        let mut found = self.trace(&[(id, count)], |_| true);
-        let voided = count - found.iter().map(|(_, count)| count).sum::<u32>();
-        // Portions that were voided meanwhile count as sent too, so that they are cancelled.
-        let Some((_, first)) = found.first_mut() else { return voided };
-        *first += voided;
-        for (found_id, count) in found {
-            let Some((check, index)) = self.line_mut(found_id) else { continue };
-            let line = &mut check.lines[index];
-            // A ticket orders what its own line still lacked. Anything beyond that, or for a line that only stands in,
-            // may be a marked copy of an earlier ticket and not more food.
-            if found_id == id {
-                line.sent += count.min(line.count.saturating_sub(line.sent));
-            }
-            line.sent = line.sent.max(count);
-            line.tickets.extend(tickets);
-        }
-        0
-    }
-
-    /// Portions that are still wanted stay sent. A late void may have hit another line of the same origin, so its
-    /// cancellation follows it there. Otherwise the kitchen would be told twice.
-    fn mark_cancelled(&mut self, (id, count): LinePick, tickets: &[KitchenTicketId]) {
-        let lines = self.checks().flat_map(|(_, check)| &check.lines);
-        let stand_ins = lines.filter(|line| line.id.origin == id.origin && line.id != id && line.sent > line.count);
-        let candidates = Vec::from_iter(std::iter::once(id).chain(stand_ins.map(|line| line.id)));
-
-        let mut left = count;
-        for candidate in candidates {
-            let Some((check, index)) = self.line_mut(candidate).filter(|_| left > 0) else { continue };
-            let line = &mut check.lines[index];
-            let cancelled = left.min(line.sent.saturating_sub(line.count));
-            line.sent -= cancelled;
-            left -= cancelled;
-            line.tickets.extend(tickets);
-            check.lines.retain(|line| line.count > 0 || line.sent > 0);
-        }
-    }
-
     /// Voids the portions wherever they are by now. Returns how many of them are gone or being paid.
-    fn void_traced(&mut self, (id, wanted): LinePick) -> u32 {
+    fn void_traced(&mut self, (id, wanted): LinePick, about: &LineLabel) -> u32 {
         self.join_shares_of(&[(id, wanted)]);
+        // The kitchen was told to cancel a dish that it had. One that it lacks is another guest's, and still wanted.
+        let can_stand_in = |line: &OrderLine| line.id == id || line.sent > 0 || !about.is_sent;
         let mut missed = wanted;
-        for (line, count) in self.trace(&[(id, wanted)], |check| !check.has_money()) {
+        for (line, count) in self.trace_lines(&[(id, wanted)], |check, line| !check.has_money() && can_stand_in(line)) {
             if self.void((line, count)).is_some() {
                 missed -= count;
             }
@@ -393,7 +356,11 @@ impl Floor {
     /// Finds where the portions of `picks` are by now, in the checks that are searched. Each pick first takes from its
     /// own line, and then from other lines of the same origin.
     fn trace(&self, picks: &[LinePick], is_searched: impl Fn(&Check) -> bool) -> Vec<LinePick> {
-        let lines = self.checks().filter(|(_, check)| is_searched(check)).flat_map(|(_, check)| &check.lines);
+        self.trace_lines(picks, |check, _| is_searched(check))
+    }
+
+    fn trace_lines(&self, picks: &[LinePick], is_searched: impl Fn(&Check, &OrderLine) -> bool) -> Vec<LinePick> {
+        let lines = self.checks().flat_map(|(_, check)| check.lines.iter().filter(|line| is_searched(check, line)));
         let lines = lines.filter(|line| picks.iter().any(|(id, _)| id.origin == line.id.origin));
         let mut available = Vec::from_iter(lines.map(|line| (line.id, line.count)));
 

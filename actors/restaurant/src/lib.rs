@@ -20,6 +20,7 @@ pub mod bill;
 pub mod chain;
 pub mod command;
 mod command_rights;
+pub mod course;
 mod decide;
 pub mod earlier_tills;
 pub mod event;

@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use crate::bill::equal_shares;
+use crate::course::CourseLimit;
 use crate::menu::DiningOption;
 use crate::online::order::OnlineLabel;
 use crate::portion::Portion;
@@ -232,6 +233,9 @@ pub struct OrderLine {
     pub count: u32,
     /// Portions that the kitchen has been told to make.
     pub sent: u32,
+    /// The later courses of a set menu's sent portions are still to be fired.
+    #[serde(default, skip_serializing_if = "CourseLimit::is_all")]
+    pub(crate) sent_up_to: CourseLimit,
     pub tickets: Vec<KitchenTicketId>,
     /// Seat 0 stands for the whole table.
     pub seat: u8,
@@ -327,6 +331,7 @@ impl OrderLine {
             && self.course == other.course
             && self.terms == other.terms
             && (self.sent > 0) == (other.sent > 0)
+            && self.sent_up_to == other.sent_up_to
             && self.tickets == other.tickets
             && self.share == other.share
             && self.is_held == other.is_held
@@ -444,16 +449,6 @@ impl Order {
 
     pub fn total(&self) -> Money {
         self.checks.iter().map(Check::total).sum()
-    }
-
-    /// Returns whether the line waits to be fired. Food that leaves the house is made all at once.
-    pub fn holds(&self, line: &OrderLine) -> bool {
-        line.sent < line.count && self.head.kind != OrderKind::Takeaway && (line.course > self.fired || line.is_held)
-    }
-
-    /// Returns the next course that waits to be fired.
-    pub fn held(&self) -> Option<u8> {
-        self.lines().filter(|line| self.holds(line)).map(|line| line.course).min()
     }
 }
 

@@ -160,7 +160,7 @@ impl OrderReplica {
         let menu = &self.menu.content;
         let at = self.ports.clock.now();
         let till = Some(self.ports.till);
-        let context = DecisionContext { menu, at, till, sequence: None, seen: &self.seen, at_silent_tills: None };
+        let context = DecisionContext { menu, at, till, sequence: None, seen: &self.seen, silent_tills: &[] };
         let decided = decide(&self.floor, context, request);
         let DecidedCommand { fact, order } =
             decided.map_err(|refusal| if is_in_doubt { OrderError::NoAnswer } else { refusal })?;
@@ -191,7 +191,9 @@ impl OrderReplica {
                 OrderEvent::Added { line, .. } if failure == SyncFailure::NotSent => {
                     self.unreported_lines.insert(line.id);
                 }
-                OrderEvent::Told { line, .. } => {
+                OrderEvent::Told { line, up_to, .. } | OrderEvent::CoursesTold { pick: (line, _), up_to, .. }
+                    if up_to.is_all() =>
+                {
                     self.unreported_lines.remove(line);
                 }
                 _ => {}
@@ -221,6 +223,9 @@ impl OrderReplica {
         fact.events.iter().any(|event| match event {
             OrderEvent::Told { line, by, tickets, .. } => {
                 *by > 0 && tickets.contains(&ticket) && !self.unreported_lines.contains(line)
+            }
+            OrderEvent::CoursesTold { pick: (line, _), tickets, .. } => {
+                tickets.contains(&ticket) && !self.unreported_lines.contains(line)
             }
             _ => false,
         })

@@ -60,6 +60,9 @@ pub struct KitchenItem {
     pub station: String,
     pub name: String,
     pub details: Vec<String>,
+    /// A part of a combo waits for this course, if that is later than its line's.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub course: Option<u8>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -87,6 +90,9 @@ pub struct PortionItem {
     pub section: Option<String>,
     pub is_discountable: bool,
     pub is_prepared: bool,
+    /// It is that of the [`KitchenItem`] which it is made with.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub course: Option<u8>,
     pub traits: Option<Box<DishTraits>>,
 }
 
@@ -133,8 +139,8 @@ impl Portion {
     /// Makes a whole portion without modifiers, even if the dish requires some.
     pub(crate) fn plain(dish: &Dish, option: DiningOption) -> Portion {
         let terms = dish.terms(option);
-        let cooked =
-            dish.station.clone().map(|station| KitchenItem { station, name: dish.name.clone(), details: Vec::new() });
+        let whole_dish = |station| KitchenItem { station, name: dish.name.clone(), details: Vec::new(), course: None };
+        let cooked = dish.station.clone().map(whole_dish);
         Portion {
             code: dish.code.clone(),
             name: dish.name.clone(),
@@ -154,6 +160,11 @@ impl Portion {
             is_combo: false,
             traits: dish.traits.clone(),
         }
+    }
+
+    /// Returns the course before which the kitchen would have nothing to make.
+    pub(crate) fn first_course(&self) -> u8 {
+        self.cooked.iter().map(|part| part.course.unwrap_or(1)).min().unwrap_or(1)
     }
 
     /// It is empty if the guest has named none.
@@ -187,6 +198,7 @@ impl Portion {
             section: self.section.clone(),
             is_discountable: self.is_discountable,
             is_prepared: !self.cooked.is_empty(),
+            course: None,
             traits: self.traits.clone(),
         };
         std::iter::once(dish).chain(self.parts.iter().cloned()).collect()
@@ -239,13 +251,26 @@ impl Menu {
 
     /// Returns whether the kitchen makes only parts of the dish, which a guest must choose.
     pub(crate) fn is_made_of_choices(&self, dish: &Dish) -> bool {
-        let is_cooked = |modifier: &Modifier| {
-            let on_menu = modifier.item.as_ref().and_then(|code| self.dish(code));
-            modifier.station.is_some() || on_menu.is_some_and(|part| part.station.is_some())
-        };
+        let is_cooked = |modifier| self.item_apart(modifier, None).is_some();
         let groups = dish.groups.iter().filter_map(|name| self.groups.get(name));
         let mut required = groups.filter(|group| group.least > 0).flat_map(|group| &group.modifiers);
         dish.station.is_none() && required.any(is_cooked)
+    }
+
+    /// Returns what a station makes of the modifier, unless that is only written under `dish` on its ticket.
+    fn item_apart(&self, modifier: &Modifier, dish: Option<&KitchenItem>) -> Option<KitchenItem> {
+        let name = modifier.name.clone();
+        if let Some(dish) = dish {
+            // Whoever plates a side must know which dish it goes with.
+            let details = vec![format!("({})", dish.name)];
+            return Some(KitchenItem { station: modifier.station.clone()?, name, details, course: dish.course });
+        }
+        // With no dish to be written under, a part must go to its own station, or nobody would make it.
+        let on_menu = modifier.item.as_ref().and_then(|code| self.dish(code));
+        let station = modifier.station.clone().or_else(|| on_menu?.station.clone())?;
+        let item = on_menu.or_else(|| self.parts.get(modifier.item.as_ref()?));
+        let course = item.map(|item| item.course).filter(|course| *course > 1);
+        Some(KitchenItem { station, name, details: Vec::new(), course })
     }
 
     /// A new note leaves the price at which the portion was ordered.
@@ -329,14 +354,10 @@ impl PortionDraft<'_> {
         let portion = &mut self.portion;
         let name = &modifier.name;
         let on_menu = modifier.item.as_ref().and_then(|code| self.menu.dish(code));
-        // With no dish to be written under, a part must go to its own station, or nobody would make it.
-        let usual_station = on_menu.filter(|_| parent.is_none()).and_then(|dish| dish.station.clone());
         let mut kitchen_item = parent;
-        if let Some(station) = modifier.station.clone().or(usual_station) {
-            // Whoever plates a side must know which dish it goes with.
-            let details = Vec::from_iter(parent.map(|parent| format!("({})", portion.cooked[parent].name)));
+        if let Some(apart) = self.menu.item_apart(modifier, parent.map(|parent| &portion.cooked[parent])) {
             kitchen_item = Some(portion.cooked.len());
-            portion.cooked.push(KitchenItem { station, name: name.clone(), details });
+            portion.cooked.push(apart);
         } else if let Some(parent) = parent {
             portion.cooked[parent].details.push(name.clone());
         }
@@ -358,6 +379,7 @@ impl PortionDraft<'_> {
                 section: item.section.clone(),
                 is_discountable: item.is_discountable && portion.is_discountable,
                 is_prepared: kitchen_item.is_some(),
+                course: kitchen_item.and_then(|index| portion.cooked[index].course),
                 traits: item.traits.clone(),
             };
             part = Some(self.parts.len());

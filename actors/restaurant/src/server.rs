@@ -36,7 +36,7 @@ use crate::order::{BacklogMark, Order};
 use crate::order_error::OrderError;
 use crate::recent_commands::RecentCommands;
 use crate::reports::{EntryLog, StoreRecords};
-use crate::store::{OrderStore, RowKind, WriteBatch};
+use crate::store::{ONLY, OrderStore, RowKind, WriteBatch};
 use crate::till_contacts::TillContacts;
 use crate::view::RestaurantView;
 use crate::wire::{OrderSyncRequest, OrderSyncResponse, version};
@@ -122,6 +122,8 @@ struct PendingCommit {
     version: Option<Uuid>,
     /// They go to the trail after the commit.
     facts: Vec<OrderFact>,
+    /// This till must be on record before it gets any order.
+    sender: Option<TillId>,
 }
 
 impl PendingCommit {
@@ -168,7 +170,7 @@ impl RestaurantServer {
         let tickets = store.records(RowKind::Ticket, None).await.map_err(StartError::new)?;
         let recent = RecentCommands::after(store.newest_command().await.map_err(StartError::new)?);
         let seen = BTreeMap::new();
-        let tills = store.records(RowKind::Till, None).await.map_err(StartError::new)?;
+        let tills = store.records(RowKind::Tills, None).await.map_err(StartError::new)?.pop();
         let contacts = TillContacts::at_start(tills, &floor);
         let outgoing = OutgoingTickets::of(tickets);
         Ok(RestaurantServer { ports, floor, sequence, recent, seen, contacts, outgoing, routing: None })
@@ -183,6 +185,7 @@ impl RestaurantServer {
             log: EntryLog::default(),
             version: None,
             facts: Vec::new(),
+            sender: None,
         }
     }
 
@@ -198,7 +201,7 @@ impl RestaurantServer {
             till,
             sequence: Some(change.sequence + 1),
             seen: &self.seen,
-            at_silent_tills: None,
+            silent_tills: &[],
         }
     }
 
@@ -242,8 +245,8 @@ impl RestaurantServer {
         }
         let menu = self.ports.menu.borrow().clone();
         let now_ms = self.ports.clock.now_ms();
-        let at_silent_tills = self.contacts.lines_at_silent_tills(till, Instant::now());
-        let context = DecisionContext { at_silent_tills: Some(&at_silent_tills), ..self.context(change, &menu, till) };
+        let silent_tills = self.contacts.silent(till, Instant::now());
+        let context = DecisionContext { silent_tills: &silent_tills, ..self.context(change, &menu, till) };
         let decided = if self.outgoing.is_full() {
             without_new_dishes(request).and_then(|request| decide(&change.floor, context, &request))
         } else {
@@ -260,7 +263,11 @@ impl RestaurantServer {
     }
 
     async fn commit(&mut self, change: PendingCommit) -> Result<(), DbErr> {
-        let PendingCommit { mut floor, sequence, tickets, mut batch, log, version, facts } = change;
+        let PendingCommit { mut floor, sequence, tickets, mut batch, log, version, facts, sender } = change;
+        let tills = self.contacts.changed_tills(sender, &self.floor, Instant::now());
+        if let Some(tills) = &tills {
+            batch.put(RowKind::Tills, ONLY, tills);
+        }
         if batch.is_empty() && tickets.is_empty() {
             return Ok(());
         }
@@ -271,6 +278,9 @@ impl RestaurantServer {
 
         self.floor = floor;
         self.sequence = sequence;
+        if let Some(tills) = tills {
+            self.contacts.set_tills(&tills, &self.floor);
+        }
         self.outgoing.delivered.clear();
         for fact in &facts {
             self.ports.trail.note(TrailAction::unlisted(Redo::step(REDO, fact)));
@@ -392,9 +402,7 @@ impl Handle<FromTill> for RestaurantServer {
         }
 
         let mut change = self.begin_commit();
-        if !self.contacts.knows(till) {
-            change.batch.put(RowKind::Till, till, &till);
-        }
+        change.sender = Some(till);
         self.take_facts(&mut change, till, &mut report).await?;
         let has_tickets = !self.outgoing.is_full();
         if has_tickets {

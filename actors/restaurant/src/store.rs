@@ -36,8 +36,8 @@ pub(crate) enum RowKind {
     Ticket,
     /// Only the server has it.
     Setup,
-    /// The server has one for each till that has ever reported.
-    Till,
+    /// The server lists the tills that may have orders.
+    Tills,
     /// The rest are a till's.
     Menu,
     Seen,

@@ -65,8 +65,9 @@ impl KitchenStatus {
 
 impl RestaurantView {
     pub fn light(&self, order: &Order, line: &OrderLine) -> KitchenStatus {
+        let of_unsent = if order.holds(line) { KitchenStatus::Held } else { KitchenStatus::New };
         if line.sent < line.count {
-            return if order.holds(line) { KitchenStatus::Held } else { KitchenStatus::New };
+            return of_unsent;
         }
         let of_ticket = |id| match self.kitchen.board.states.get(id) {
             Some(TicketState::Ready) => KitchenStatus::Ready,
@@ -76,7 +77,8 @@ impl RestaurantView {
             Some(TicketState::Queued | TicketState::Sending) | None => KitchenStatus::OnItsWay,
             Some(TicketState::Unknown | TicketState::Failed | TicketState::Stale) => KitchenStatus::Lacks,
         };
-        line.tickets.iter().map(of_ticket).max().unwrap_or(KitchenStatus::NoTicket)
+        let of_next_course = line.next_course().map(|_| of_unsent);
+        line.tickets.iter().map(of_ticket).chain(of_next_course).max().unwrap_or(KitchenStatus::NoTicket)
     }
 
     /// Returns the worst status of the order's lines, or `None` if it has none.

@@ -63,6 +63,11 @@ impl BillRow<'_> {
         self.item.role == DishRole::ServiceCharge
     }
 
+    /// Returns whether it is a part of a set menu whose course was not fired yet.
+    pub(crate) fn is_held(&self) -> bool {
+        !self.source.sent_up_to.includes(self.item.course)
+    }
+
     /// A dish has the class that it had when it was ordered; the service charge has that of the menu.
     pub fn tax_class<'a>(&'a self, menu: &'a Menu) -> Option<&'a TaxClassId> {
         if self.is_service() { menu.service_tax_class.as_ref() } else { self.item.tax_class.as_ref() }
@@ -191,6 +196,7 @@ pub(super) fn service_rows<'a>(check: &'a Check, l10n: &Localizer) -> Vec<BillRo
             section: None,
             is_discountable: false,
             is_prepared: false,
+            course: None,
             traits: None,
         };
         rows.push(BillRow { item, quantity: Quantity::ONE, quantity_before: Quantity::ZERO, cost, source: lines[0] });

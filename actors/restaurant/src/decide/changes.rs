@@ -5,6 +5,7 @@ use messages::v1::kitchen::{NoticeKind, OrderKind};
 
 use super::lines::{require_notes, require_seat_and_course, require_whole};
 use super::{DecisionDraft, GUESTS_MAX, require_number, require_open, require_reason, require_text};
+use crate::course::CourseLimit;
 use crate::event::{IncidentKind, LineChange, OrderEvent, OrderIncident};
 use crate::floor::FoundLine;
 use crate::menu::{DiningOption, DishChoice};
@@ -92,12 +93,12 @@ impl DecisionDraft<'_> {
             return Err(OrderError::BadShares(SHARES_MAX));
         }
         seats.iter().try_for_each(|seat| require_seat_and_course(*seat, line.course))?;
-        if order.holds(line) {
+        if order.holds(line) || !line.limit_after(order.due_courses()).is_all() {
             return Err(OrderError::OnlyHeld);
         }
         // The kitchen makes whole portions, so it must have this one before it is divided.
         let order = order.head.id;
-        self.notify_kitchen(order, |_, line| line.id == id);
+        self.notify_kitchen(order, CourseLimit::ALL, |_, line| line.id == id);
         self.push(OrderEvent::Shared { line: id, whole: self.split_id(id), seats: seats.to_vec() });
         self.require_room(order)
     }

@@ -9,6 +9,7 @@ use uuid::Uuid;
 
 use super::{DecisionDraft, GUESTS_MAX, require_number, require_open, require_reason, require_text};
 use crate::bill::dish_rows;
+use crate::course::CourseLimit;
 use crate::event::{Destination, IncidentGoods, IncidentKind, LineLabel, OrderEvent, OrderIncident};
 use crate::floor::FoundLine;
 use crate::menu::DishChoice;
@@ -52,6 +53,7 @@ impl DecisionDraft<'_> {
         require_notes(choice)?;
         require_seat_and_course(seat, course)?;
         let portion = menu.portion(dish, choice, to.head.dining())?;
+        let course = course.max(portion.first_course());
         self.add_portions(to, portion, count, seat, course)
     }
 
@@ -85,6 +87,7 @@ impl DecisionDraft<'_> {
             portion,
             count,
             sent: 0,
+            sent_up_to: CourseLimit::ALL,
             tickets: Vec::new(),
             seat: 0,
             course: 1,
@@ -160,7 +163,8 @@ impl DecisionDraft<'_> {
                 let mut incident = OrderIncident::of_portions(kind, &order.head, line, count, reason);
                 if kind == IncidentKind::Waste {
                     let wasted = OrderLine { count, ..line.clone() };
-                    incident.goods = dish_rows(&[&wasted]).into_iter().map(IncidentGoods::of).collect();
+                    let rows = dish_rows(&[&wasted]);
+                    incident.goods = rows.into_iter().filter(|row| !row.is_held()).map(IncidentGoods::of).collect();
                 }
                 self.push(OrderEvent::Noted(incident));
             }

@@ -9,6 +9,7 @@ use uuid::Uuid;
 
 use super::lines::COUNT_MAX;
 use super::{DecisionContext, DecisionDraft, TEXT_CHARS_MAX, require_number};
+use crate::course::CourseLimit;
 use crate::event::{IncidentKind, OrderEvent};
 use crate::floor::Floor;
 use crate::online::inbox::{OnlineCommand, OnlineEvent, TableMove};
@@ -126,7 +127,7 @@ impl DecisionDraft<'_> {
         let online = self.waiting_order(id)?;
         let order = self.put_on_check(&online)?;
         let origins = online.origins();
-        self.notify_kitchen(order, |_, line| origins.contains(&line.id.origin));
+        self.notify_kitchen(order, CourseLimit::ALL, |_, line| origins.contains(&line.id.origin));
         let number = self.order(order)?.head.number;
         self.push(OrderEvent::Online(OnlineEvent::Accepted { order: id, number }));
         Ok(order)

@@ -12,6 +12,7 @@ use web::texts::Language;
 use super::{DecisionDraft, require_number, require_open, require_reason, require_text, require_unpaid};
 use crate::bill;
 use crate::command::CheckPayment;
+use crate::course::CourseLimit;
 use crate::event::{Destination, IncidentGoods, IncidentKind, OrderEvent, OrderIncident};
 use crate::floor::FoundClaim;
 use crate::order::{Check, CheckId, CheckPart, Order, PaymentClaim};
@@ -89,7 +90,10 @@ impl DecisionDraft<'_> {
         let parts = bill::parts(&made, &crate::localizer(Language::default()), false).into_iter().enumerate();
         let unpaid =
             parts.filter(|(index, _)| check.parts.get(*index) != Some(&CheckPart::Paid)).flat_map(|(_, rows)| rows);
-        let goods = unpaid.filter(|row| row.item.role != DishRole::ServiceCharge).map(IncidentGoods::of).collect();
+        let goods = unpaid
+            .filter(|row| row.item.role != DishRole::ServiceCharge && !row.is_held())
+            .map(IncidentGoods::of)
+            .collect();
         let incident = OrderIncident {
             amount: made.due(),
             reason: reason.to_owned(),
@@ -225,7 +229,8 @@ impl DecisionDraft<'_> {
             let can_wait = stays_open && hold.parts > 1 && self.context.sequence.is_some();
             let held =
                 Vec::from_iter(check.lines.iter().filter(|line| can_wait && order.holds(line)).map(|line| line.id));
-            self.notify_kitchen(order.head.id, |check, line| {
+            let due = if can_wait { order.due_courses() } else { CourseLimit::ALL };
+            self.notify_kitchen(order.head.id, due, |check, line| {
                 let is_paid = hold.lines.iter().any(|(paid, _)| paid.origin == line.id.origin);
                 check.id == hold.check && is_paid && !held.contains(&line.id)
             });

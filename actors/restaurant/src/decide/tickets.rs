@@ -1,8 +1,12 @@
 //! Tells the kitchen the difference between what is wanted and what was sent, one ticket for each station.
 
+#[cfg(test)]
+mod tests;
+
 use messages::v1::kitchen::{KitchenTicket, KitchenTicketId, NoticeKind, TicketItem, TicketNotice};
 
 use super::{DecisionContext, DecisionDraft};
+use crate::course::CourseLimit;
 use crate::event::{LineChange, LineLabel, OrderEvent};
 use crate::floor::FoundLine;
 use crate::menu::DiningOption;
@@ -30,16 +34,64 @@ impl TicketRound {
     }
 }
 
+/// Portions of a line whose parts go on tickets, with the event that records it.
+struct LineNews<'a> {
+    /// It is below zero if they are cancelled.
+    count: i32,
+    parts: Vec<&'a KitchenItem>,
+    up_to: CourseLimit,
+    /// The kitchen has an earlier course of these portions.
+    is_next_course: bool,
+}
+
+impl LineNews<'_> {
+    /// Lists what the kitchen must be told about a line whose parts are `due` up to that course.
+    fn of(line: &OrderLine, due: CourseLimit) -> Vec<LineNews<'_>> {
+        let count = line.count as i32 - line.sent as i32;
+        if count < 0 {
+            let parts = line.sent_parts().collect();
+            return vec![LineNews { count, parts, up_to: line.sent_up_to, is_next_course: false }];
+        }
+        let up_to = line.limit_after(due);
+        let due_parts = line.portion.cooked.iter().filter(|part| up_to.includes(part.course));
+        let next_parts = Vec::from_iter(due_parts.clone().filter(|part| !line.sent_up_to.includes(part.course)));
+        let mut news = Vec::new();
+        if line.sent > 0 && !next_parts.is_empty() {
+            news.push(LineNews { count: line.sent as i32, parts: next_parts, up_to, is_next_course: true });
+        }
+        if count > 0 {
+            news.push(LineNews { count, parts: due_parts.collect(), up_to, is_next_course: false });
+        }
+        news
+    }
+
+    fn event(&self, head: &OrderHead, line: &OrderLine, tickets: Vec<KitchenTicketId>) -> OrderEvent {
+        let about = LineLabel::of(head, line);
+        if self.is_next_course {
+            OrderEvent::CoursesTold { pick: (line.id, line.sent), up_to: self.up_to, tickets, about }
+        } else {
+            OrderEvent::Told { line: line.id, by: self.count, up_to: self.up_to, tickets, about }
+        }
+    }
+}
+
 impl DecisionContext<'_> {
     /// Returns whether a till may still say that it has sent the line alone (I-R3).
     fn may_be_printed(&self, line: &OrderLine) -> bool {
-        let is_at_silent_till = self.at_silent_tills.is_some_and(|origins| origins.contains(&line.id.origin));
-        (is_at_silent_till && line.sent < line.count) || self.is_from_unfinished_backlog(line)
+        let is_at_silent_till = || self.silent_tills.iter().any(|till| till.can_send(line));
+        line.sent <= line.count && (self.is_from_unfinished_backlog(line) || is_at_silent_till())
     }
 
     fn is_from_unfinished_backlog(&self, line: &OrderLine) -> bool {
-        let Some(mark) = line.backlog else { return false };
-        line.sent < line.count && self.seen.get(&mark.till).is_none_or(|seen| *seen < mark.since)
+        line.backlog.is_some_and(|mark| self.seen.get(&mark.till).is_none_or(|seen| *seen < mark.since))
+    }
+
+    /// A till that is alone adds its own number, because the server and other tills count on from the same ticket.
+    fn ticket_number(&self, head: &OrderHead, position: usize) -> String {
+        match self.till.filter(|_| self.sequence.is_none()) {
+            Some(till) => format!("{}-{position}.{}", head.number, till.0),
+            None => format!("{}-{position}", head.number),
+        }
     }
 }
 
@@ -48,7 +100,7 @@ impl DecisionDraft<'_> {
     pub(super) fn ticket(&self, order: &Order, station: &str, purpose: &str, pending_tickets: usize) -> KitchenTicket {
         KitchenTicket {
             id: KitchenTicketId(derived(self.fact.id, format!("{purpose} {} {station}", order.head.id))),
-            number: format!("{}-{}", order.head.number, order.tickets as usize + pending_tickets + 1),
+            number: self.context.ticket_number(&order.head, order.tickets as usize + pending_tickets + 1),
             order: order.head.id.0,
             kind: order.head.kind,
             place: order.head.place(),
@@ -69,7 +121,7 @@ impl DecisionDraft<'_> {
 
     pub(super) fn send(&mut self, order: OrderId) -> Result<(), OrderError> {
         let before = self.floor.orders.get(&order).cloned().ok_or(OrderError::Changed)?;
-        self.notify_kitchen(order, |_, line| !before.holds(line));
+        self.notify_kitchen(order, before.due_courses(), |_, line| !before.holds(line));
         // A till says this by itself, and an earlier one could not read the refusals.
         if self.fact.events.is_empty() && self.context.till.is_none() {
             if before.held().is_some() {
@@ -86,7 +138,7 @@ impl DecisionDraft<'_> {
         let is_voided = |line: &OrderLine| line.sent > line.count;
         let orders = self.floor.orders.values().filter(|order| order.lines().any(is_voided));
         for order in orders.map(|order| order.head.id).collect::<Vec<_>>() {
-            self.notify_kitchen(order, |_, line| is_voided(line));
+            self.notify_kitchen(order, CourseLimit::ALL, |_, line| is_voided(line));
         }
     }
 
@@ -94,29 +146,43 @@ impl DecisionDraft<'_> {
     /// portions are sent as a repeat first, and their cancellation is right whether the kitchen had them or not.
     pub(super) fn repeat_before_void(&mut self, (id, count): LinePick) {
         let Some(FoundLine { order, line, .. }) = self.floor.line(id) else { return };
-        if !self.context.is_from_unfinished_backlog(line) {
+        if line.sent >= line.count || !self.context.is_from_unfinished_backlog(line) {
             return;
         }
         let order = order.head.id;
         let lines = self.floor.checks().flat_map(|(_, check)| &check.lines);
         let wanted: u32 = lines.filter(|line| line.id.origin == id.origin).map(|line| line.count).sum();
         if count == wanted {
-            self.send_round(order, TicketRound::RepeatBeforeVoid(id), |_, line| line.id == id);
+            self.send_round(order, TicketRound::RepeatBeforeVoid(id), CourseLimit::ALL, |_, line| line.id == id);
         }
     }
 
     /// Repeats get tickets of their own, so that no cook skips a new dish because it stands beside one.
-    pub(super) fn notify_kitchen(&mut self, order: OrderId, is_due: impl Fn(&Check, &OrderLine) -> bool) {
+    pub(super) fn notify_kitchen(
+        &mut self,
+        order: OrderId,
+        due: CourseLimit,
+        is_due: impl Fn(&Check, &OrderLine) -> bool,
+    ) {
         let context = self.context;
-        self.send_round(order, TicketRound::Plain, |check, line| is_due(check, line) && !context.may_be_printed(line));
-        self.send_round(order, TicketRound::Repeat, |check, line| is_due(check, line) && context.may_be_printed(line));
+        for (round, is_repeat) in [(TicketRound::Plain, false), (TicketRound::Repeat, true)] {
+            self.send_round(order, round, due, |check, line| {
+                is_due(check, line) && context.may_be_printed(line) == is_repeat
+            });
+        }
     }
 
-    fn send_round(&mut self, order: OrderId, round: TicketRound, is_due: impl Fn(&Check, &OrderLine) -> bool) {
+    fn send_round(
+        &mut self,
+        order: OrderId,
+        round: TicketRound,
+        due: CourseLimit,
+        is_due: impl Fn(&Check, &OrderLine) -> bool,
+    ) {
         let Ok(order) = self.order(order) else { return };
         let mut lines: Vec<&OrderLine> = Vec::new();
         for check in &order.checks {
-            lines.extend(check.lines.iter().filter(|line| line.count != line.sent && is_due(check, line)));
+            lines.extend(check.lines.iter().filter(|line| is_due(check, line)));
         }
         lines.sort_by_key(|line| line.course);
 
@@ -124,21 +190,17 @@ impl DecisionDraft<'_> {
         let purpose = round.purpose();
         let mut line_events = Vec::new();
         for line in lines {
-            let by = line.count as i32 - line.sent as i32;
-            let mut ids = Vec::new();
-            for cooked in &line.portion.cooked {
-                let ticket = self.ticket_for_station(&mut tickets, order, &cooked.station, &purpose);
-                ticket.is_repeat = round != TicketRound::Plain;
-                add_item(&mut ticket.items, ticket_item(cooked, line, by));
-                ticket.amends.extend(&line.tickets);
-                ids.push(ticket.id);
+            for news in LineNews::of(line, due) {
+                let mut ids = Vec::new();
+                for cooked in &news.parts {
+                    let ticket = self.ticket_for_station(&mut tickets, order, &cooked.station, &purpose);
+                    ticket.is_repeat = round != TicketRound::Plain;
+                    add_item(&mut ticket.items, ticket_item(cooked, line, news.count));
+                    ticket.amends.extend(&line.tickets);
+                    ids.push(ticket.id);
+                }
+                line_events.push(news.event(&order.head, line, ids));
             }
-            line_events.push(OrderEvent::Told {
-                line: line.id,
-                by,
-                tickets: ids,
-                about: LineLabel::of(&order.head, line),
-            });
         }
 
         for ticket in tickets {
@@ -182,7 +244,7 @@ impl DecisionDraft<'_> {
         // The kitchen knows a shared portion as one, however many of its shares are left.
         for shares in grouped(lines.iter().filter(|line| line.sent > 0), |a, b| a.is_shared_with(b)) {
             let line = shares[0];
-            for cooked in &line.portion.cooked {
+            for cooked in line.sent_parts() {
                 let ticket = self.ticket_for_station(&mut tickets, order, &cooked.station, &purpose);
                 add_item(&mut ticket.items, ticket_item(cooked, line, line.count.min(line.sent) as i32));
                 ticket.amends.extend(&line.tickets);
@@ -208,18 +270,19 @@ impl DecisionDraft<'_> {
         let purpose = format!("changed {}", old.id);
         // Portions that are not sent yet go out in their new form with the next send.
         let count = old.count.min(old.sent) as i32;
+        let new =
+            OrderLine { portion: change.portion.clone(), seat: change.seat, course: change.course, ..old.clone() };
+        let old_parts = Vec::from_iter(old.sent_parts().cloned());
+        let new_parts = Vec::from_iter(new.sent_parts().cloned());
         let mut tickets = Vec::new();
-        for cooked in without(&old.portion.cooked, &change.portion.cooked) {
+        for cooked in without(&old_parts, &new_parts) {
             let ticket = self.ticket_for_station(&mut tickets, order, &cooked.station, &purpose);
             add_item(&mut ticket.items, ticket_item(&cooked, old, -count));
             ticket.amends.extend(&old.tickets);
         }
-        for cooked in without(&change.portion.cooked, &old.portion.cooked) {
+        for cooked in without(&new_parts, &old_parts) {
             let ticket = self.ticket_for_station(&mut tickets, order, &cooked.station, &purpose);
-            add_item(
-                &mut ticket.items,
-                TicketItem { seat: change.seat, course: change.course, ..ticket_item(&cooked, old, count) },
-            );
+            add_item(&mut ticket.items, ticket_item(&cooked, &new, count));
         }
         let ids = tickets.iter().map(|ticket| ticket.id).collect();
         for ticket in tickets {
@@ -236,7 +299,7 @@ fn ticket_item(cooked: &KitchenItem, line: &OrderLine, count: i32) -> TicketItem
         count,
         details: cooked.details.clone(),
         seat: line.seat,
-        course: line.course,
+        course: line.course_of(cooked),
     }
 }
 
@@ -248,227 +311,5 @@ fn add_item(items: &mut Vec<TicketItem>, item: TicketItem) {
     match items.iter_mut().find(is_same) {
         Some(same) => same.count += item.count,
         None => items.push(item),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use std::collections::{BTreeMap, BTreeSet};
-    use std::sync::Arc;
-    use std::time::{Duration, Instant};
-
-    use domain::ids::{ItemCode, TillId};
-    use domain::item::Item;
-    use domain::money::Money;
-    use domain::vat::VatRate;
-    use messages::codec::{from_body, to_body};
-    use messages::v1::kitchen::OrderKind;
-    use messages::v1::settings::TaxRules;
-    use uuid::Uuid;
-
-    use super::*;
-    use crate::command::{MoveTarget, OrderCommand, Request};
-    use crate::decide::decide;
-    use crate::event::OrderFact;
-    use crate::floor::Floor;
-    use crate::menu::{DishChoice, Menu};
-    use crate::order::BacklogMark;
-    use crate::setup::{ALL_ITEMS, MenuEntry, RestaurantSetup};
-    use crate::till_contacts::TillContacts;
-
-    const MARK: BacklogMark = BacklogMark { till: TillId(1), since: 7 };
-
-    /// A clone stands for a till that is cut off.
-    #[derive(Clone, Default)]
-    struct Diner {
-        floor: Floor,
-        seen: BTreeMap<TillId, u64>,
-        at_silent_tills: BTreeSet<Uuid>,
-    }
-
-    impl Diner {
-        fn apply(&mut self, fact: &OrderFact) {
-            for event in &fact.events {
-                self.floor.apply(event, 1);
-            }
-        }
-
-        fn run(&mut self, command: OrderCommand) -> OrderFact {
-            let soup =
-                Item::new(ItemCode("1".to_owned()), "Soup".to_owned(), Money::from_minor(600), VatRate::percent(10));
-            let entries = vec![MenuEntry { station: Some("kitchen".to_owned()), ..MenuEntry::of(ALL_ITEMS) }];
-            let setup = RestaurantSetup { entries, ..RestaurantSetup::default() };
-            let menu = Menu::of(&setup, std::iter::once(&soup), &TaxRules::default());
-            let at = "2026-06-01T12:00:00Z".parse().expect("a time");
-            let seen = &self.seen;
-            let at_silent_tills = Some(&self.at_silent_tills);
-            let context = DecisionContext { menu: &menu, at, till: None, sequence: Some(1), seen, at_silent_tills };
-            let fact = decide(&self.floor, context, &Request::new("Anna", command)).expect("it is accepted").fact;
-            self.apply(&fact);
-            fact
-        }
-
-        fn open(&mut self) -> OrderId {
-            OrderId(self.run(OrderCommand::Open { kind: OrderKind::Counter, table: None, guests: 1 }).id)
-        }
-
-        fn add(&mut self, order: OrderId, count: u32) -> OrderFact {
-            let choice = DishChoice::plain("1");
-            self.run(OrderCommand::Add { order, check: None, choice, count, seat: 0, course: None })
-        }
-
-        fn picks(&self, order: OrderId, count: u32) -> Vec<LinePick> {
-            vec![(self.floor.orders[&order].lines().next().expect("a line").id, count)]
-        }
-
-        fn void(&mut self, order: OrderId, count: u32) -> OrderFact {
-            let picks = self.picks(order, count);
-            self.run(OrderCommand::Void { picks, reason: "Mistake".to_owned(), is_wasted: false })
-        }
-
-        fn send(&mut self, order: OrderId) -> String {
-            paper(&self.run(OrderCommand::Send { order }))
-        }
-
-        /// Opens an order of two soups, of which the kitchen has one.
-        fn partly_sent(&mut self) -> OrderId {
-            let order = self.open();
-            let other = self.open();
-            self.add(order, 3);
-            let picks = self.picks(order, 1);
-            self.run(OrderCommand::Move { picks, to: MoveTarget::Order(other) });
-            let late = self.clone().run(OrderCommand::Send { order: other });
-            self.void(other, 1);
-            self.apply(&late);
-            order
-        }
-
-        /// Opens an order of two soups from an unfinished backlog, and reads it again as after a restart.
-        fn half_reported(&mut self) -> OrderId {
-            let order = self.open();
-            let mut added = self.clone().add(order, 2);
-            added.mark_added_lines(MARK);
-            self.apply(&added);
-            let stored: Order = from_body(&to_body(&self.floor.orders[&order])).expect("it is read");
-            self.floor.orders.insert(order, Arc::new(stored));
-            order
-        }
-    }
-
-    /// Lists the counts on the tickets, as in "1, REPEAT 2".
-    fn paper(fact: &OrderFact) -> String {
-        let mut rows = Vec::new();
-        for event in &fact.events {
-            if let OrderEvent::Ticketed(ticket) = event {
-                let mark = if ticket.is_repeat { "REPEAT " } else { "" };
-                rows.extend(ticket.items.iter().map(|item| format!("{mark}{}", item.count)));
-            }
-        }
-        rows.join(", ")
-    }
-
-    #[test]
-    fn the_rest_of_a_partly_sent_line_is_sent_once() {
-        let mut diner = Diner::default();
-        let order = diner.partly_sent();
-        let late_copy = diner.clone().run(OrderCommand::Send { order });
-        assert_eq!(diner.send(order), "1");
-        assert_eq!(diner.send(order), "");
-        diner.apply(&late_copy);
-        assert_eq!(diner.send(order), "");
-    }
-
-    #[test]
-    fn a_change_of_a_partly_sent_line_remakes_only_what_was_sent() {
-        let mut diner = Diner::default();
-        let order = diner.partly_sent();
-        let picks = diner.picks(order, 2);
-        let choice = Some(DishChoice { note: "No salt".to_owned(), ..DishChoice::plain("1") });
-        assert_eq!(paper(&diner.run(OrderCommand::Change { picks, choice, seat: 0, course: 1 })), "-1, 1");
-        assert_eq!(diner.send(order), "1");
-    }
-
-    #[test]
-    fn only_the_lines_of_an_unfinished_backlog_are_repeats() {
-        let mut diner = Diner::default();
-        let order = diner.half_reported();
-        diner.add(order, 1);
-        assert_eq!(diner.clone().send(order), "1, REPEAT 2");
-        diner.seen.insert(MARK.till, MARK.since - 1);
-        assert_eq!(diner.clone().send(order), "1, REPEAT 2");
-        diner.seen.insert(MARK.till, MARK.since);
-        assert_eq!(diner.send(order), "3");
-    }
-
-    #[test]
-    fn only_the_lines_that_a_silent_till_has_are_repeats() {
-        let mut diner = Diner::default();
-        let order = diner.open();
-        diner.add(order, 2);
-        let till = TillId(2);
-        let last_report = Instant::now();
-        let mut contacts = TillContacts::at_start(vec![till], &diner.floor);
-        contacts.note(till, &diner.floor, last_report);
-        diner.add(order, 1);
-
-        let send = |sender, seconds| {
-            let at_silent_tills = contacts.lines_at_silent_tills(sender, last_report + Duration::from_secs(seconds));
-            Diner { at_silent_tills, ..diner.clone() }.send(order)
-        };
-        assert_eq!(send(None, 1), "3");
-        assert_eq!(send(None, 60), "1, REPEAT 2");
-        assert_eq!(send(Some(TillId(1)), 60), "1, REPEAT 2");
-        assert_eq!(send(Some(till), 60), "3", "the till is back, and has reported all");
-    }
-
-    #[test]
-    fn the_void_of_a_dish_from_an_unfinished_backlog_reaches_the_kitchen() {
-        let mut diner = Diner::default();
-        let order = diner.half_reported();
-        assert_eq!(paper(&diner.clone().void(order, 1)), "");
-        assert_eq!(paper(&diner.void(order, 2)), "REPEAT 2, -2");
-    }
-
-    #[test]
-    fn a_late_void_that_hits_another_line_of_its_origin_is_cancelled_once() {
-        let mut diner = Diner::default();
-        let [order, here, there] = [(); 3].map(|()| diner.open());
-        diner.add(order, 2);
-        diner.send(order);
-        let mut till = diner.clone();
-        let picks = diner.picks(order, 1);
-        diner.run(OrderCommand::Move { picks: picks.clone(), to: MoveTarget::Order(here) });
-        // At the server this takes the last portion whole, so the line that the till splits off never exists there.
-        let moved = till.run(OrderCommand::Move { picks, to: MoveTarget::Order(there) });
-        let voided = till.void(there, 1);
-        assert_eq!(paper(&voided), "-1");
-
-        diner.apply(&moved);
-        diner.apply(&voided);
-        let lines = diner.floor.checks().flat_map(|(_, check)| &check.lines);
-        assert_eq!(Vec::from_iter(lines.map(|line| (line.count, line.sent))), [(1, 1)], "nothing is left to cancel");
-    }
-
-    #[test]
-    fn a_line_that_two_locked_checks_turn_away_is_sent_once() {
-        let mut diner = Diner::default();
-        let first = diner.open();
-        let second = diner.open();
-        let mut till = diner.clone();
-        let added = till.add(first, 2);
-        let picks = till.picks(first, 2);
-        let moved = till.run(OrderCommand::Move { picks, to: MoveTarget::Order(second) });
-        for order in [first, second] {
-            diner.add(order, 1);
-            let check = diner.floor.orders[&order].checks[0].id;
-            diner.run(OrderCommand::PreBill { check, parts: 1, print: None });
-        }
-        diner.apply(&added);
-        diner.add(first, 1);
-        diner.apply(&moved);
-
-        assert_ne!(diner.floor.orders[&first].checks[1].id, diner.floor.orders[&second].checks[1].id);
-        assert_eq!(diner.send(second), "3");
-        assert_eq!(diner.send(second), "");
     }
 }

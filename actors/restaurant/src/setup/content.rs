@@ -53,8 +53,13 @@ pub struct Modifier {
 }
 
 impl ModifierGroup {
-    pub(crate) fn is_cooked_apart(&self) -> bool {
+    pub(crate) fn names_a_station(&self) -> bool {
         self.modifiers.iter().any(|modifier| modifier.station.is_some())
+    }
+
+    /// Returns whether its choices can be the parts of a combo.
+    pub(crate) fn offers_parts(&self) -> bool {
+        self.names_a_station() || self.modifiers.iter().all(|modifier| modifier.item.is_some())
     }
 }
 

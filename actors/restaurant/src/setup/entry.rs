@@ -148,10 +148,7 @@ impl<'a> EntryFinder<'a> {
 
     fn asks_only_for_parts(&self, entry: &MenuEntry) -> bool {
         let mut required = self.content.groups_of(entry).filter(|group| group.least > 0);
-        let has_parts = |group: &ModifierGroup| {
-            group.is_cooked_apart() || group.modifiers.iter().all(|modifier| modifier.item.is_some())
-        };
-        required.clone().all(has_parts) && required.any(ModifierGroup::is_cooked_apart)
+        required.clone().all(ModifierGroup::offers_parts) && required.any(ModifierGroup::names_a_station)
     }
 
     /// Sorts covered items by their entries and names, and keeps those of one group together.
@@ -188,7 +185,7 @@ impl<'a> EntryFinder<'a> {
             let own = &mut entries[own];
             let wider = &self.content.entries[wider];
             let is_unprepared =
-                own.groups.is_empty() || self.content.groups_of(own).any(ModifierGroup::is_cooked_apart);
+                own.groups.is_empty() || self.content.groups_of(own).any(ModifierGroup::names_a_station);
             *own = own.or(&MenuEntry {
                 station: (is_unprepared && wider.station.is_some()).then(|| NONE.to_owned()),
                 course: wider.course.and(Some(1)),

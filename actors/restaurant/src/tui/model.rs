@@ -307,8 +307,8 @@ impl WaiterScreen {
         if line.seat > 0 {
             right.push(l10n.tr_with("short-seat", [("number", line.seat.into())]));
         }
-        if line.course > 1 {
-            right.push(l10n.tr_with("short-course", [("number", line.course.into())]));
+        if line.shown_course() > 1 {
+            right.push(l10n.tr_with("short-course", [("number", line.shown_course().into())]));
         }
         right.push(format!("{:>8}", self.money(lines.regular())));
         PaneRow { tone: status_tone(status), ..row(left, right.join(" ")) }

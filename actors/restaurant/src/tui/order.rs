@@ -220,7 +220,7 @@ impl WaiterScreen {
 
     /// Notes which lines the command may send, so that its answer can say which of them made no ticket.
     pub(super) fn send(&mut self, order: &Order, command: OrderCommand) -> Option<WaiterEffect> {
-        let unsent = order.lines().filter(|line| line.sent < line.count);
+        let unsent = order.lines().filter(|line| line.unsent() > 0);
         self.follow_up = FollowUp::ReportSent(unsent.map(|line| line.id).collect());
         Some(WaiterEffect::Run(command))
     }

@@ -216,7 +216,7 @@ fn modifiers_combos_and_halves_are_priced_and_each_part_goes_to_its_station() {
         );
         cafe.printed(3).await;
         assert_eq!(listed(&cafe.all_paper()), "Borscht 1/2 1, Burger 1, Cappuccino 1");
-        assert!(cafe.printer("grill").paper().concat().contains("1 Burger    Bacon    Cheese--"));
+        assert!(cafe.printer("grill").paper().concat().contains("1 Burger    Bacon    Cheese    курс 2--"));
         cafe.close().await;
     });
 }

@@ -52,7 +52,7 @@ impl OrderKind {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KitchenTicket {
     pub id: KitchenTicketId,
-    /// The order's number and the ticket's number within it: "112-3".
+    /// The order's number and the ticket's number within it: "112-3", or "112-3.2" from till 2 while it is alone.
     pub number: String,
     pub order: Uuid,
     pub kind: OrderKind,

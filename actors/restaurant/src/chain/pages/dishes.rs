@@ -77,7 +77,7 @@ fn tile(
 ) -> DishTile {
     let code = &item.code.0;
     let badge = |key, tone| StatusBadge { text: scope.page.tr(key), tone };
-    let has_parts = scope.content.groups_of(entry).any(|group| group.least > 0 && group.is_cooked_apart());
+    let has_parts = scope.content.groups_of(entry).any(|group| group.least > 0 && group.offers_parts());
     let mut badges = Vec::new();
     if !entry.is_served() {
         badges.push(badge("import-field-off", StatusTone::Bad));

@@ -197,7 +197,7 @@ impl OnlineOrderRequest {
             floor.counts.stop_list.clone_from(&front.stop_list);
         }
         let seen = &BTreeMap::new();
-        let context = DecisionContext { menu, at: now, till: None, sequence: Some(0), seen, at_silent_tills: None };
+        let context = DecisionContext { menu, at: now, till: None, sequence: Some(0), seen, silent_tills: &[] };
         let mut quoted = quote(&floor, context, &order)?;
         order.total = quoted.total();
         order.table = quoted.head.table;

@@ -108,7 +108,7 @@ impl WaiterPages<'_> {
         let mut courses: BTreeMap<u8, Vec<CheckLine>> = BTreeMap::new();
         for (index, (check, row)) in rows(order).iter().enumerate() {
             let line = self.check_line(order, check, row, self.screen.row == Some(index));
-            courses.entry(row.line().course).or_default().push(line);
+            courses.entry(row.line().shown_course()).or_default().push(line);
         }
         let fire = |course| labelled(self.tr_with("tap-fire", course), OrderTap::Fire).icon("fire").class("btn");
         let shown = |(course, lines)| ShownCourse {
@@ -134,9 +134,7 @@ impl WaiterPages<'_> {
     fn order_footer(&self) -> SideFooter {
         let order = self.order();
         let checks = order.map_or(&[][..], |order| &order.checks);
-        let unsent = |order: &Order| {
-            order.lines().filter(|line| !order.holds(line)).map(|line| line.count.saturating_sub(line.sent)).sum()
-        };
+        let unsent = |order: &Order| order.lines().filter(|line| !order.holds(line)).map(|line| line.unsent()).sum();
         let unsent: u32 = order.map_or(0, unsent);
         let is_in_menu = self.screen.touch.pane == OrderPane::Menu;
 
@@ -147,7 +145,8 @@ impl WaiterPages<'_> {
             _ => self.button("tap-pay", WaiterTap::Pane(OrderPane::Pay)).icon("card"),
         };
         // Guests who begin with a later course would otherwise wait for nothing.
-        let first_course = order.filter(|order| order.lines().all(|line| order.holds(line))).and_then(Order::held);
+        let first_course =
+            order.filter(|order| order.lines().all(|line| line.sent == 0 && order.holds(line))).and_then(Order::held);
         let to_kitchen = match first_course {
             Some(course) => Some(labelled(self.tr_with("tap-fire", course), OrderTap::Fire).icon("fire")),
             None => (unsent > 0).then(|| labelled(self.tr_with("tap-send", unsent), OrderTap::Send).icon("send")),
