@@ -2,6 +2,7 @@
 
 use messages::v1::kitchen::OrderKind;
 use serde::{Deserialize, Serialize};
+use web::texts::Localizer;
 
 use crate::order::{Order, OrderLine};
 use crate::portion::KitchenItem;
@@ -49,6 +50,17 @@ impl OrderLine {
     pub fn shown_course(&self) -> u8 {
         let last_course = || self.portion.cooked.iter().map(|part| self.course_of(part)).max();
         self.next_course().or_else(last_course).unwrap_or(self.course)
+    }
+
+    /// Lists its modifiers for a waiter. The parts of a set menu that still wait say so. `l10n` must come from
+    /// [`crate::localizer`].
+    pub fn shown_modifiers(&self, l10n: &Localizer) -> Vec<String> {
+        let is_waiting = |name: &String| {
+            self.portion.cooked.iter().any(|part| part.name == *name && !self.sent_up_to.includes(part.course))
+        };
+        let shown =
+            |name| if is_waiting(name) { format!("{name} – {}", l10n.tr("light-held")) } else { name.clone() };
+        self.portion.modifiers.iter().map(shown).collect()
     }
 
     pub(crate) fn course_of(&self, part: &KitchenItem) -> u8 {

@@ -8,7 +8,7 @@ mod online;
 mod payment;
 mod tickets;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::{DateTime, FixedOffset};
 use domain::ids::{ItemCode, TillId};
@@ -49,6 +49,8 @@ pub(crate) struct DecisionContext<'a> {
     pub(crate) seen: &'a BTreeMap<TillId, u64>,
     /// These tills may be sending dishes alone. Only the server knows them.
     pub(crate) silent_tills: &'a [&'a TillContact],
+    /// A till that is alone has added the lines of these origins, and nobody else knows them.
+    pub(crate) unreported: Option<&'a BTreeSet<Uuid>>,
 }
 
 /// A command half decided: each event is applied at once, so that the next rule sees it.
@@ -299,10 +301,17 @@ pub(crate) fn decide(
     Ok(DecidedCommand { fact: draft.fact, order })
 }
 
-/// Cancels in the kitchen what a till without its server has voided, believing that it had not been sent.
-pub(crate) fn cancel_late_voids(floor: &Floor, context: DecisionContext<'_>, after: &OrderFact) -> OrderFact {
-    let mut draft = DecisionDraft::new(floor, context, derived(after.id, "cancellations"), &after.waiter);
+/// Tells the kitchen what a till without its server could not know: that a dish which it has voided was sent, or that
+/// one which it has sent was changed. `floor` has the `late` fact, and `before` lacks it.
+pub(crate) fn correct_late_fact(
+    before: &Floor,
+    floor: &Floor,
+    context: DecisionContext<'_>,
+    late: &OrderFact,
+) -> OrderFact {
+    let mut draft = DecisionDraft::new(floor, context, derived(late.id, "cancellations"), &late.waiter);
     draft.cancel_voided();
+    draft.correct_outdated(before, late);
     draft.fact
 }
 

@@ -17,7 +17,7 @@ use crate::online::inbox::OnlineEvent;
 use crate::order::{
     BacklogMark, CheckId, GuestDetails, LineId, LinePick, LineTerms, OrderHead, OrderId, OrderLine, PaymentClaim, times,
 };
-use crate::portion::Portion;
+use crate::portion::{KitchenItem, Portion};
 use crate::setup::ServiceCharge;
 
 /// The events of one command.
@@ -162,7 +162,7 @@ pub enum OrderEvent {
         lines: Vec<LinePick>,
     },
     Online(OnlineEvent),
-    /// The kitchen was told to make the next courses of set menus that it has begun.
+    /// The kitchen was told more about portions that it has begun, such as the next course of a set menu.
     CoursesTold {
         pick: LinePick,
         up_to: CourseLimit,
@@ -208,11 +208,19 @@ pub struct LineLabel {
     /// The kitchen had all its portions. Earlier tills do not say.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_sent: bool,
+    /// A till that is alone lists the parts that it has ordered, because others may have changed the line.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub ordered: Vec<KitchenItem>,
 }
 
 impl LineLabel {
     pub(crate) fn of(head: &OrderHead, line: &OrderLine) -> LineLabel {
-        LineLabel { place: head.place(), name: line.portion.full_name(), is_sent: line.sent >= line.count }
+        LineLabel {
+            place: head.place(),
+            name: line.portion.full_name(),
+            is_sent: line.sent >= line.count,
+            ordered: Vec::new(),
+        }
     }
 
     pub(crate) fn incident(&self, kind: IncidentKind, count: u32) -> OrderIncident {

@@ -355,7 +355,7 @@ impl Floor {
 
     /// Finds where the portions of `picks` are by now, in the checks that are searched. Each pick first takes from its
     /// own line, and then from other lines of the same origin.
-    fn trace(&self, picks: &[LinePick], is_searched: impl Fn(&Check) -> bool) -> Vec<LinePick> {
+    pub(crate) fn trace(&self, picks: &[LinePick], is_searched: impl Fn(&Check) -> bool) -> Vec<LinePick> {
         self.trace_lines(picks, |check, _| is_searched(check))
     }
 

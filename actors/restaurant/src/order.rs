@@ -237,6 +237,9 @@ pub struct OrderLine {
     #[serde(default, skip_serializing_if = "CourseLimit::is_all")]
     pub(crate) sent_up_to: CourseLimit,
     pub tickets: Vec<KitchenTicketId>,
+    /// So many of them were made before the course of a set menu that was fired last.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) earlier_tickets: Option<usize>,
     /// Seat 0 stands for the whole table.
     pub seat: u8,
     pub course: u8,

@@ -29,7 +29,6 @@ use crate::event::{OrderEvent, OrderFact};
 use crate::floor::{Floor, FloorCounts};
 use crate::kitchen::{KitchenView, OutgoingTickets};
 use crate::menu::Menu;
-use crate::order::LineId;
 use crate::order_error::OrderError;
 use crate::store::{OrderStore, RowKind, WriteBatch};
 use crate::view::RestaurantView;
@@ -96,8 +95,8 @@ pub struct OrderReplica {
     unsent: u64,
     /// It is `None` while the desk decides alone.
     online: Option<ServerKnowledge>,
-    /// Lines added offline and not yet reported. No other till can have sent them to the kitchen.
-    unreported_lines: BTreeSet<LineId>,
+    /// The origins of the lines that were added offline and are not reported yet. No other till can have sent them.
+    unreported_lines: BTreeSet<Uuid>,
     /// These tickets wait for the till's own print queue.
     outgoing: OutgoingTickets,
     /// The version of that queue's routes.
@@ -160,7 +159,10 @@ impl OrderReplica {
         let menu = &self.menu.content;
         let at = self.ports.clock.now();
         let till = Some(self.ports.till);
-        let context = DecisionContext { menu, at, till, sequence: None, seen: &self.seen, silent_tills: &[] };
+        // The server may have carried out this very request, and its tickets must then be the same.
+        let unreported = (!is_in_doubt).then_some(&self.unreported_lines);
+        let context =
+            DecisionContext { menu, at, till, sequence: None, seen: &self.seen, silent_tills: &[], unreported };
         let decided = decide(&self.floor, context, request);
         let DecidedCommand { fact, order } =
             decided.map_err(|refusal| if is_in_doubt { OrderError::NoAnswer } else { refusal })?;
@@ -174,7 +176,7 @@ impl OrderReplica {
     async fn commit_fact(&mut self, fact: &OrderFact, failure: SyncFailure) -> Result<(), DbErr> {
         let mut floor = self.floor.clone();
         let mut batch = WriteBatch::default();
-        let tickets = self.tickets_of(fact, failure);
+        let tickets = tickets_of(fact, failure);
         for event in &fact.events {
             floor.apply(event, 0);
         }
@@ -186,49 +188,19 @@ impl OrderReplica {
         self.floor = floor;
         self.unsent += 1;
         self.outgoing.delivered.clear();
-        for event in &fact.events {
-            match event {
-                OrderEvent::Added { line, .. } if failure == SyncFailure::NotSent => {
-                    self.unreported_lines.insert(line.id);
-                }
-                OrderEvent::Told { line, up_to, .. } | OrderEvent::CoursesTold { pick: (line, _), up_to, .. }
-                    if up_to.is_all() =>
-                {
-                    self.unreported_lines.remove(line);
-                }
-                _ => {}
+        for event in fact.events.iter().filter(|_| failure == SyncFailure::NotSent) {
+            if let OrderEvent::Added { line, .. } = event {
+                self.unreported_lines.insert(line.id.origin);
             }
         }
+        let lines = self.floor.orders.values().flat_map(|order| order.lines());
+        let unsent = BTreeSet::from_iter(lines.filter(|line| line.unsent() > 0).map(|line| line.id.origin));
+        self.unreported_lines.retain(|origin| unsent.contains(origin));
         if !tickets.is_empty() {
             self.outgoing.tickets.extend(tickets);
             self.print_own().await;
         }
         Ok(())
-    }
-
-    /// A ticket is marked as a repeat if the server can have printed it too, for this till or for another (I-R3).
-    fn tickets_of(&self, fact: &OrderFact, failure: SyncFailure) -> Vec<KitchenTicket> {
-        let mut tickets = Vec::new();
-        for event in &fact.events {
-            if let OrderEvent::Ticketed(ticket) = event {
-                let is_repeat = failure == SyncFailure::InDoubt || self.orders_reported_line(fact, ticket.id);
-                tickets.push(KitchenTicket { is_repeat, ..KitchenTicket::clone(ticket) });
-            }
-        }
-        tickets
-    }
-
-    /// Returns whether the ticket orders portions of a line that the server may know.
-    fn orders_reported_line(&self, fact: &OrderFact, ticket: KitchenTicketId) -> bool {
-        fact.events.iter().any(|event| match event {
-            OrderEvent::Told { line, by, tickets, .. } => {
-                *by > 0 && tickets.contains(&ticket) && !self.unreported_lines.contains(line)
-            }
-            OrderEvent::CoursesTold { pick: (line, _), tickets, .. } => {
-                tickets.contains(&ticket) && !self.unreported_lines.contains(line)
-            }
-            _ => false,
-        })
     }
 
     /// Gives the till's own queue what waits for it, and learns how it is doing.
@@ -256,6 +228,18 @@ impl OrderReplica {
             self.ports.views.send_replace(Arc::new(view));
         }
     }
+}
+
+/// After a request without an answer, the server may have printed every one of them (I-R3).
+fn tickets_of(fact: &OrderFact, failure: SyncFailure) -> Vec<KitchenTicket> {
+    let mut tickets = Vec::new();
+    for event in &fact.events {
+        if let OrderEvent::Ticketed(ticket) = event {
+            let is_repeat = ticket.is_repeat || failure == SyncFailure::InDoubt;
+            tickets.push(KitchenTicket { is_repeat, ..KitchenTicket::clone(ticket) });
+        }
+    }
+    tickets
 }
 
 impl Actor for OrderReplica {

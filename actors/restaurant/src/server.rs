@@ -25,7 +25,7 @@ use tokio::time::timeout;
 use uuid::Uuid;
 
 use crate::command::{OrderCommand, OrderResult, Request};
-use crate::decide::{DecisionContext, cancel_late_voids, decide};
+use crate::decide::{DecisionContext, correct_late_fact, decide};
 use crate::earlier_tills::can_serve;
 use crate::event::{OrderEvent, OrderFact};
 use crate::floor::Floor;
@@ -202,6 +202,7 @@ impl RestaurantServer {
             sequence: Some(change.sequence + 1),
             seen: &self.seen,
             silent_tills: &[],
+            unreported: None,
         }
     }
 
@@ -224,10 +225,11 @@ impl RestaurantServer {
                 if !report.ends_backlog {
                     fact.mark_added_lines(BacklogMark { till, since: change.sequence + 1 });
                 }
+                let before = change.floor.clone();
                 change.accept(fact, &Ok(None), PrintedBy::Till, now_ms);
-                let cancellations = cancel_late_voids(&change.floor, self.context(change, &menu, None), fact);
-                if !cancellations.events.is_empty() {
-                    change.accept(&cancellations, &Ok(None), PrintedBy::Server, now_ms);
+                let corrections = correct_late_fact(&before, &change.floor, self.context(change, &menu, None), fact);
+                if !corrections.events.is_empty() {
+                    change.accept(&corrections, &Ok(None), PrintedBy::Server, now_ms);
                 }
             }
         }

@@ -65,9 +65,8 @@ impl KitchenStatus {
 
 impl RestaurantView {
     pub fn light(&self, order: &Order, line: &OrderLine) -> KitchenStatus {
-        let of_unsent = if order.holds(line) { KitchenStatus::Held } else { KitchenStatus::New };
         if line.sent < line.count {
-            return of_unsent;
+            return if order.holds(line) { KitchenStatus::Held } else { KitchenStatus::New };
         }
         let of_ticket = |id| match self.kitchen.board.states.get(id) {
             Some(TicketState::Ready) => KitchenStatus::Ready,
@@ -77,8 +76,11 @@ impl RestaurantView {
             Some(TicketState::Queued | TicketState::Sending) | None => KitchenStatus::OnItsWay,
             Some(TicketState::Unknown | TicketState::Failed | TicketState::Stale) => KitchenStatus::Lacks,
         };
-        let of_next_course = line.next_course().map(|_| of_unsent);
-        line.tickets.iter().map(of_ticket).chain(of_next_course).max().unwrap_or(KitchenStatus::NoTicket)
+        // Of a set menu the waiter watches the course that is being cooked, unless another needs a person.
+        let (earlier, latest) = line.tickets.split_at_checked(line.earlier_tickets.unwrap_or(0)).unwrap_or_default();
+        let troubles = earlier.iter().map(of_ticket).filter(|status| *status >= KitchenStatus::Discarded);
+        let due = (line.unsent() > 0 && !order.holds(line)).then_some(KitchenStatus::New);
+        latest.iter().map(of_ticket).chain(troubles).chain(due).max().unwrap_or(KitchenStatus::NoTicket)
     }
 
     /// Returns the worst status of the order's lines, or `None` if it has none.

@@ -89,6 +89,7 @@ impl DecisionDraft<'_> {
             sent: 0,
             sent_up_to: CourseLimit::ALL,
             tickets: Vec::new(),
+            earlier_tickets: None,
             seat: 0,
             course: 1,
             terms: LineTerms { discount_hundredths, ..terms },

@@ -1,5 +1,6 @@
 //! Tells the kitchen the difference between what is wanted and what was sent, one ticket for each station.
 
+mod outdated;
 #[cfg(test)]
 mod tests;
 
@@ -21,13 +22,22 @@ enum TicketRound {
     /// A till may have printed these lines already.
     Repeat,
     RepeatBeforeVoid(LineId),
+    /// A till that is alone sends lines that only it knows.
+    Unreported,
+    /// It sends lines that others know too. If the server has had the same request, its tickets have the same ids.
+    Reported,
 }
 
 impl TicketRound {
+    fn is_repeat(self) -> bool {
+        !matches!(self, TicketRound::Plain | TicketRound::Unreported)
+    }
+
     /// The ids of its tickets follow from this text.
     fn purpose(self) -> String {
         match self {
-            TicketRound::Plain => "items".to_owned(),
+            TicketRound::Plain | TicketRound::Reported => "items".to_owned(),
+            TicketRound::Unreported => "unreported items".to_owned(),
             TicketRound::Repeat => "repeated items".to_owned(),
             TicketRound::RepeatBeforeVoid(line) => format!("repeated {line}"),
         }
@@ -65,8 +75,7 @@ impl LineNews<'_> {
         news
     }
 
-    fn event(&self, head: &OrderHead, line: &OrderLine, tickets: Vec<KitchenTicketId>) -> OrderEvent {
-        let about = LineLabel::of(head, line);
+    fn event(&self, line: &OrderLine, tickets: Vec<KitchenTicketId>, about: LineLabel) -> OrderEvent {
         if self.is_next_course {
             OrderEvent::CoursesTold { pick: (line.id, line.sent), up_to: self.up_to, tickets, about }
         } else {
@@ -76,10 +85,11 @@ impl LineNews<'_> {
 }
 
 impl DecisionContext<'_> {
-    /// Returns whether a till may still say that it has sent the line alone (I-R3).
+    /// Returns whether somebody else may have sent the line, and has not said so yet (I-R3).
     fn may_be_printed(&self, line: &OrderLine) -> bool {
         let is_at_silent_till = || self.silent_tills.iter().any(|till| till.can_send(line));
-        line.sent <= line.count && (self.is_from_unfinished_backlog(line) || is_at_silent_till())
+        let is_reported = self.unreported.is_some_and(|origins| !origins.contains(&line.id.origin));
+        line.sent <= line.count && (is_reported || self.is_from_unfinished_backlog(line) || is_at_silent_till())
     }
 
     fn is_from_unfinished_backlog(&self, line: &OrderLine) -> bool {
@@ -165,9 +175,13 @@ impl DecisionDraft<'_> {
         is_due: impl Fn(&Check, &OrderLine) -> bool,
     ) {
         let context = self.context;
-        for (round, is_repeat) in [(TicketRound::Plain, false), (TicketRound::Repeat, true)] {
+        let rounds = match context.unreported {
+            Some(_) => [TicketRound::Unreported, TicketRound::Reported],
+            None => [TicketRound::Plain, TicketRound::Repeat],
+        };
+        for round in rounds {
             self.send_round(order, round, due, |check, line| {
-                is_due(check, line) && context.may_be_printed(line) == is_repeat
+                is_due(check, line) && context.may_be_printed(line) == round.is_repeat()
             });
         }
     }
@@ -194,12 +208,16 @@ impl DecisionDraft<'_> {
                 let mut ids = Vec::new();
                 for cooked in &news.parts {
                     let ticket = self.ticket_for_station(&mut tickets, order, &cooked.station, &purpose);
-                    ticket.is_repeat = round != TicketRound::Plain;
+                    ticket.is_repeat = round.is_repeat();
                     add_item(&mut ticket.items, ticket_item(cooked, line, news.count));
                     ticket.amends.extend(&line.tickets);
                     ids.push(ticket.id);
                 }
-                line_events.push(news.event(&order.head, line, ids));
+                let mut about = LineLabel::of(&order.head, line);
+                if self.context.sequence.is_none() && news.count > 0 {
+                    about.ordered.extend(news.parts.iter().copied().cloned());
+                }
+                line_events.push(news.event(line, ids, about));
             }
         }
 

@@ -40,8 +40,9 @@ impl Floor {
         for (id, count) in self.trace_lines(&[pick], |_, line| line.sent > 0) {
             let Some((check, index)) = self.line_mut(id) else { continue };
             let line = &mut check.lines[index];
-            if count >= line.sent {
-                line.sent_up_to = line.sent_up_to.max(up_to);
+            if count >= line.sent && up_to > line.sent_up_to {
+                line.sent_up_to = up_to;
+                line.earlier_tickets = Some(line.tickets.len());
             }
             line.tickets.extend(tickets);
             missing -= count;

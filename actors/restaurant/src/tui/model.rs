@@ -13,7 +13,7 @@ use super::prompts::WaiterPrompt;
 use super::{WaiterMode, WaiterScreen, order, sorted_orders};
 use crate::bill::{self, SummaryRow};
 use crate::menu::{DiningOption, Dish};
-use crate::order::{Check, CheckPart, Order, OrderHead, OrderRow, grouped};
+use crate::order::{Check, CheckPart, Order, OrderHead, OrderLine, OrderRow, grouped};
 use crate::portion::Portion;
 use crate::view::{KitchenStatus, RestaurantView};
 
@@ -94,9 +94,10 @@ fn heading(left: String, right: String) -> PaneRow {
 }
 
 /// Returns `None` if the portion has neither modifiers nor a note.
-fn details_row(portion: &Portion) -> Option<PaneRow> {
+fn details_row(line: &OrderLine, l10n: &Localizer) -> Option<PaneRow> {
+    let portion = &line.portion;
     let note = (!portion.note.is_empty()).then(|| format!("! {}", portion.note));
-    let details = portion.modifiers.iter().cloned().chain(note).collect::<Vec<_>>().join(", ");
+    let details = line.shown_modifiers(l10n).into_iter().chain(note).collect::<Vec<_>>().join(", ");
     (!details.is_empty()).then(|| row(format!("    {details}"), String::new()))
 }
 
@@ -286,7 +287,7 @@ impl WaiterScreen {
             }
             for lines in check.rows() {
                 rows.push(PaneRow { is_selected: selected == Some(index), ..self.line_row(view, order, &lines) });
-                rows.extend(details_row(&lines.line().portion));
+                rows.extend(details_row(lines.line(), &self.localizer()));
                 rows.extend(allergy_row(&lines.line().portion));
                 index += 1;
             }

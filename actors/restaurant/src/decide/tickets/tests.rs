@@ -9,20 +9,22 @@ use domain::item::Item;
 use domain::money::Money;
 use domain::vat::VatRate;
 use messages::codec::{from_body, to_body};
-use messages::v1::kitchen::OrderKind;
+use messages::v1::kitchen::{OrderKind, TicketState};
 use messages::v1::settings::TaxRules;
 use serde_json::json;
 use uuid::Uuid;
+use web::texts::Language;
 
 use super::*;
 use crate::command::{CheckHold, CheckPayment, MoveTarget, OrderCommand, Request};
-use crate::decide::{cancel_late_voids, decide};
+use crate::decide::{correct_late_fact, decide};
 use crate::event::{IncidentKind, OrderFact, OrderIncident};
 use crate::floor::Floor;
 use crate::menu::{ChosenModifier, DishChoice, Menu};
 use crate::order::BacklogMark;
 use crate::setup::RestaurantSetup;
 use crate::till_contacts::{TillContact, TillContacts};
+use crate::view::{KitchenStatus, RestaurantView};
 
 const MARK: BacklogMark = BacklogMark { till: TillId(1), since: 7 };
 
@@ -84,7 +86,7 @@ impl Diner {
     fn context<'a>(&'a self, menu: &'a Menu) -> DecisionContext<'a> {
         let at = "2026-06-01T12:00:00Z".parse().expect("a time");
         let sequence = self.alone.is_none().then_some(1);
-        DecisionContext { menu, at, till: self.alone, sequence, seen: &self.seen, silent_tills: &[] }
+        DecisionContext { menu, at, till: self.alone, sequence, seen: &self.seen, silent_tills: &[], unreported: None }
     }
 
     /// Opens an order of set menus, and sends their soups.
@@ -93,6 +95,15 @@ impl Diner {
         self.run(OrderCommand::Add { order, check: None, choice: set_menu("Steak"), count, seat: 0, course: None });
         assert_eq!(dishes(&self.run(OrderCommand::Send { order })), format!("{count} Soup"));
         order
+    }
+
+    /// Returns what the server tells the kitchen after this fact of a till.
+    fn take_late(&mut self, late: &OrderFact) -> String {
+        let before = self.floor.clone();
+        self.apply(late);
+        let corrections = correct_late_fact(&before, &self.floor, self.context(&menu()), late);
+        self.apply(&corrections);
+        dishes(&corrections)
     }
 
     fn fire(&mut self, order: OrderId) -> String {
@@ -400,6 +411,54 @@ fn a_late_void_of_a_set_menu_also_cancels_the_course_that_was_fired_meanwhile() 
     let order = diner.set_menus(1);
     let voided = diner.clone().void(order, 1);
     diner.fire(order);
-    diner.apply(&voided);
-    assert!(dishes(&cancel_late_voids(&diner.floor, diner.context(&menu()), &voided)).ends_with("-1 Steak"));
+    assert!(diner.take_late(&voided).ends_with("-1 Steak"));
+}
+
+#[test]
+fn a_dish_that_a_lone_till_has_sent_in_its_old_form_is_changed_in_the_kitchen() {
+    let mut diner = Diner::default();
+    let order = diner.set_menus(2);
+    let late = Diner { alone: Some(TillId(2)), ..diner.clone() }.run(OrderCommand::Fire { order });
+    assert_eq!(diner.clone().take_late(&late), "");
+
+    let picks = diner.picks(order, 1);
+    diner.run(OrderCommand::Change { picks, choice: Some(set_menu("Fish")), seat: 0, course: 1 });
+    assert_eq!(diner.clone().take_late(&late), "-1 Steak, 1 Fish");
+    diner.fire(order);
+    assert_eq!(diner.take_late(&late), "-1 Steak", "the fish is cooked already");
+    assert_eq!(diner.fire(order), "2 Cake");
+}
+
+#[test]
+fn a_lone_till_marks_only_the_lines_that_others_know() {
+    let mut diner = Diner { alone: Some(TillId(2)), ..Diner::default() };
+    let order = diner.open();
+    diner.add(order, 1);
+    let added = diner.add(order, 2);
+    let picks = vec![(LineId { origin: added.id, piece: 0 }, 1)];
+    diner.run(OrderCommand::Move { picks, to: MoveTarget::NewCheck });
+
+    let menu = menu();
+    let unreported = [added.id].into();
+    let context = DecisionContext { unreported: Some(&unreported), ..diner.context(&menu) };
+    let sent = decide(&diner.floor, context, &Request::new("Anna", OrderCommand::Send { order })).expect("it is sent");
+    assert_eq!(paper(&sent.fact), "2, REPEAT 1");
+}
+
+#[test]
+fn a_waiter_sees_when_a_course_of_a_set_menu_is_ready_and_which_parts_wait() {
+    let mut diner = Diner::default();
+    let order = diner.set_menus(1);
+    diner.fire(order);
+    let order = &diner.floor.orders[&order];
+    let line = &order.checks[0].lines[0];
+    let light = |of_soup, of_steak| {
+        let mut view = RestaurantView::default();
+        view.kitchen.board.states.extend(line.tickets.iter().copied().zip([of_soup, of_steak]));
+        view.light(order, line)
+    };
+    assert_eq!(light(TicketState::Confirmed, TicketState::Ready), KitchenStatus::Ready);
+    assert_eq!(light(TicketState::Ready, TicketState::Shown), KitchenStatus::Has);
+    assert_eq!(light(TicketState::Failed, TicketState::Ready), KitchenStatus::Lacks);
+    assert_eq!(line.shown_modifiers(&crate::localizer(Language::En)), ["Soup", "Steak", "Cake – held"]);
 }

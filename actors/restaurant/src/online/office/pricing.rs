@@ -197,7 +197,8 @@ impl OnlineOrderRequest {
             floor.counts.stop_list.clone_from(&front.stop_list);
         }
         let seen = &BTreeMap::new();
-        let context = DecisionContext { menu, at: now, till: None, sequence: Some(0), seen, silent_tills: &[] };
+        let context =
+            DecisionContext { menu, at: now, till: None, sequence: Some(0), seen, silent_tills: &[], unreported: None };
         let mut quoted = quote(&floor, context, &order)?;
         order.total = quoted.total();
         order.table = quoted.head.table;

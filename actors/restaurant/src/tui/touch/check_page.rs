@@ -88,7 +88,9 @@ impl WaiterPages<'_> {
             seat: line.seat,
             name: row_name(row),
             details: dotted(
-                [line.portion.modifiers.join(", "), line.portion.note.clone()].into_iter().chain(check_name),
+                [line.shown_modifiers(&self.screen.localizer()).join(", "), line.portion.note.clone()]
+                    .into_iter()
+                    .chain(check_name),
             ),
             allergy: line.portion.allergy().to_owned(),
             saving: saving

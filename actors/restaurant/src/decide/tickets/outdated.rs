@@ -1,0 +1,72 @@
+//! Corrects the tickets of a till that was alone, and has ordered dishes which others had changed meanwhile.
+
+use messages::v1::kitchen::{KitchenTicket, KitchenTicketId, NoticeKind, TicketNotice};
+
+use super::{add_item, ticket_item};
+use crate::decide::DecisionDraft;
+use crate::event::{LineLabel, OrderEvent, OrderFact};
+use crate::floor::{Floor, FoundLine};
+use crate::order::LinePick;
+use crate::portion::{KitchenItem, without};
+
+/// A till has told the kitchen to make these parts.
+struct LateOrder<'a> {
+    pick: LinePick,
+    parts: &'a [KitchenItem],
+    tickets: &'a [KitchenTicketId],
+}
+
+impl DecisionDraft<'_> {
+    /// The floor has the `late` fact by now, and `before` lacks it.
+    pub(in crate::decide) fn correct_outdated(&mut self, before: &Floor, late: &OrderFact) {
+        for event in &late.events {
+            let ordered = match event {
+                OrderEvent::Told { line, by, tickets, about, .. } => {
+                    LateOrder { pick: (*line, by.unsigned_abs()), parts: &about.ordered, tickets }
+                }
+                OrderEvent::CoursesTold { pick, tickets, about, .. } => {
+                    LateOrder { pick: *pick, parts: &about.ordered, tickets }
+                }
+                _ => continue,
+            };
+            for pick in self.floor.trace(&[ordered.pick], |_| true) {
+                self.correct_line(before, &LateOrder { pick, ..ordered });
+            }
+        }
+    }
+
+    /// Cancels the parts that are no longer wanted, and orders those in their place unless the kitchen has them.
+    fn correct_line(&mut self, before: &Floor, ordered: &LateOrder<'_>) {
+        let (id, count) = ordered.pick;
+        let Some(FoundLine { order, line, .. }) = self.floor.line(id) else { return };
+        let outdated = without(ordered.parts, &line.portion.cooked);
+        if outdated.is_empty() {
+            return;
+        }
+        let known = before.line(id).map(|found| found.line).filter(|known| known.sent >= known.count);
+        let sent_earlier = Vec::from_iter(known.iter().flat_map(|known| known.sent_parts().cloned()));
+        let not_ordered = without(&Vec::from_iter(line.sent_parts().cloned()), ordered.parts);
+        let lacking = without(&not_ordered, &sent_earlier);
+
+        let purpose = format!("outdated {}", self.fact.events.len());
+        let mut tickets = Vec::new();
+        for (parts, count) in [(outdated, -count.cast_signed()), (lacking, count.cast_signed())] {
+            for part in &parts {
+                let ticket = self.ticket_for_station(&mut tickets, order, &part.station, &purpose);
+                add_item(&mut ticket.items, ticket_item(part, line, count));
+                ticket.amends.extend(ordered.tickets);
+            }
+        }
+        let told = OrderEvent::CoursesTold {
+            pick: ordered.pick,
+            up_to: line.sent_up_to,
+            tickets: tickets.iter().map(|ticket| ticket.id).collect(),
+            about: LineLabel::of(&order.head, line),
+        };
+        for ticket in tickets {
+            let notice = Some(TicketNotice { kind: NoticeKind::Changed, items: Vec::new(), from_order: None });
+            self.push(OrderEvent::Ticketed(Box::new(KitchenTicket { notice, ..ticket })));
+        }
+        self.push(told);
+    }
+}
