@@ -98,11 +98,14 @@ pub async fn run_restore(
     lines.extend(restored.replaced_folder.map(|folder| format!("the replaced files are in {}", folder.display())));
     lines.push(format!("the backup is from {}", time(restored.backup_ms)));
 
-    let has_till = machine.nodes.iter().any(|node| node.kind == NodeKind::Till);
-    match restored.spared_till {
-        Some(till) => lines.push(format!("till {till} is whole and was left as it is: its newer receipts come back")),
-        None if has_till && machine.name() == HEAD_OFFICE => lines.push("WARNING: what this machine's till sold after the backup is lost, and those receipt numbers will be used again".to_owned()),
-        None => {}
+    for till in machine.nodes.iter().filter(|node| node.kind == NodeKind::Till).map(|node| &node.name) {
+        if restored.spared_tills.contains(till) {
+            lines.push(format!("till {till} is whole and was left as it is: its newer receipts come back"));
+        } else if machine.name() == HEAD_OFFICE {
+            lines.push(format!(
+                "WARNING: what till {till} sold after the backup is lost, and those receipt numbers will be used again"
+            ));
+        }
     }
 
     for (node, salvaged) in &restored.servers {

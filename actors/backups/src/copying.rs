@@ -51,6 +51,11 @@ pub(crate) fn holds_copies(path: &Path) -> bool {
 
 /// The relative paths of the files to back up.
 pub(crate) fn files(data: &Path) -> anyhow::Result<Vec<PathBuf>> {
+    files_except(data, is_left_out)
+}
+
+/// `is_skipped` gets the names of files and of folders.
+pub(crate) fn files_except(data: &Path, is_skipped: fn(&str) -> bool) -> anyhow::Result<Vec<PathBuf>> {
     let mut found = Vec::new();
     let mut folders = vec![PathBuf::new()];
     while let Some(relative) = folders.pop() {
@@ -58,7 +63,7 @@ pub(crate) fn files(data: &Path) -> anyhow::Result<Vec<PathBuf>> {
         for entry in fs::read_dir(&folder).with_context(|| format!("{} cannot be read", folder.display()))? {
             let entry = entry?;
             let path = entry.path();
-            if is_left_out(&entry.file_name().to_string_lossy()) {
+            if is_skipped(&entry.file_name().to_string_lossy()) {
                 continue;
             }
             if path.is_file() {

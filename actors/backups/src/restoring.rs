@@ -32,7 +32,7 @@ pub enum WholeTill {
 pub(crate) struct RestoreSummary {
     pub(crate) backup_ms: i64,
     pub(crate) replaced_folder: Option<PathBuf>,
-    pub(crate) spared_till: Option<String>,
+    pub(crate) spared_tills: Vec<String>,
     pub(crate) servers: Vec<(NodeData, SalvageSummary)>,
 }
 
@@ -49,23 +49,19 @@ pub(crate) async fn restore(
     }
 
     let copy = from.join(part);
-    let mut spared = None;
-    for node in &machine.nodes {
-        let is_same = require_same_installation(machine, node, &copy).await?;
-        if node.kind == NodeKind::Till && is_same && whole_till == WholeTill::Spared && is_spared(machine, node).await?
-        {
-            spared = Some(node);
-        }
-    }
+    let spared = spared_tills(machine, &copy, whole_till).await?;
 
     let staging = machine.data.join(STAGING_FOLDER);
     fs::remove_dir_all(&staging).ok();
     let staged = async {
         stage(&copy, &files, &staging)?;
-        if let Some(till) = spared {
+        for till in &spared {
             let till_folder = machine.data.join(till.folder());
-            fs::remove_dir_all(staging.join(till.folder()))?;
-            stage(&till_folder, &till_files(&till_folder)?, &staging.join(till.folder()))?;
+            let staged_folder = staging.join(till.folder());
+            if staged_folder.exists() {
+                fs::remove_dir_all(&staged_folder)?;
+            }
+            stage(&till_folder, &copying::files_except(&till_folder, is_held_by_process)?, &staged_folder)?;
         }
         write_notices(machine, &copy, &staging, backup.at_ms).await
     };
@@ -74,9 +70,30 @@ pub(crate) async fn restore(
     Ok(RestoreSummary {
         backup_ms: backup.at_ms,
         replaced_folder,
-        spared_till: spared.map(|till| till.name.clone()),
+        spared_tills: spared.iter().map(|till| till.name.clone()).collect(),
         servers,
     })
+}
+
+/// Lists the tills that stay as they are. Refuses the backup of another installation.
+async fn spared_tills<'a>(
+    machine: &'a BackupMachine,
+    copy: &Path,
+    whole_till: WholeTill,
+) -> anyhow::Result<Vec<&'a NodeData>> {
+    let mut spared = Vec::new();
+    let mut is_same_server = false;
+    for node in &machine.nodes {
+        let is_same = require_same_installation(machine, node, copy).await?;
+        is_same_server |= is_same && node.location().is_some();
+        let is_added_since =
+            is_same_server && machine.data.join(&node.file).exists() && !copy.join(&node.file).exists();
+        let may_stay = node.kind == NodeKind::Till && whole_till == WholeTill::Spared && (is_same || is_added_since);
+        if may_stay && is_spared(machine, node).await? {
+            spared.push(node);
+        }
+    }
+    Ok(spared)
 }
 
 /// Stages a notice for each server with the actions that the backup lacks.
@@ -178,13 +195,10 @@ async fn is_spared(machine: &BackupMachine, till: &NodeData) -> anyhow::Result<b
     Ok(false)
 }
 
-/// A till that was killed has its last receipts in the logs of its databases.
-fn till_files(folder: &Path) -> anyhow::Result<Vec<PathBuf>> {
-    let mut files = copying::files(folder)?;
-    let logs =
-        Vec::from_iter(files.iter().filter(|file| is_database(file)).map(|file| file.with_extension("sqlite-wal")));
-    files.extend(logs.into_iter().chain([link::identity::NOTE_FILE.into()]).filter(|file| folder.join(file).exists()));
-    Ok(files)
+/// A spared till keeps all other files, also those that no backup has: the logs of its databases, its keys and its
+/// paired screens.
+fn is_held_by_process(name: &str) -> bool {
+    name == "ballast" || [".lock", ".sqlite-shm"].iter().any(|end| name.ends_with(end))
 }
 
 fn stage(from: &Path, files: &[PathBuf], to: &Path) -> anyhow::Result<()> {

@@ -1,5 +1,7 @@
 //! What a backup promises, and what a restored head office keeps in force or reports as lost.
 
+mod tills;
+
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 
