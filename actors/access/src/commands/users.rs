@@ -13,9 +13,10 @@ pub enum UserCommand {
     /// Add a person or change one; their open sessions end. Without --password one is generated and printed.
     Add {
         name: String,
-        /// hq_analyst, hq_admin, operator, store_admin, shop, waiter or storekeeper.
-        #[arg(long, default_value = "hq_analyst")]
-        role: Role,
+        /// hq_analyst, hq_admin, operator, store_admin, shop, waiter or storekeeper. If omitted, an existing person
+        /// keeps theirs and a new one is an hq_analyst.
+        #[arg(long)]
+        role: Option<Role>,
         /// A store to which the person's rights are limited; repeat it for several. If omitted, an existing person
         /// keeps theirs and a new one gets all stores.
         #[arg(long = "store", value_name = "CODE")]
@@ -55,6 +56,11 @@ pub(super) async fn run(command: UserCommand) -> anyhow::Result<()> {
                 existing.is_some() || !no_second_factor,
                 "there is no user \"{name}\" whose second factor could be taken away"
             );
+            let role = match (role, &existing) {
+                (Some(role), _) => role,
+                (None, Some(existing)) => existing.role.parse().map_err(|error| anyhow::anyhow!("{error}"))?,
+                (None, None) => Role::HqAnalyst,
+            };
             let stores = match existing {
                 Some(existing) if stores.is_empty() && !all_stores => people::stores_of(&existing)?,
                 _ => StoreScope(stores),

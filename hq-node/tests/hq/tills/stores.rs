@@ -383,4 +383,6 @@ fn commands_keep_a_persons_stores_unless_told_otherwise() {
         assert_eq!(run("operator list"), format!("7  Anna  cashier{operator}\n"));
     }
     assert!(run("user add olga --role store_admin").contains("olga administers ALL stores"));
+    assert!(run("user add olga").contains("may sign in as store_admin"), "a new password leaves the role");
+    assert!(run("user add petra").contains("may sign in as hq_analyst"));
 }
