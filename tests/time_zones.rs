@@ -46,6 +46,7 @@ impl Venue {
             product: Product::Show,
             address: String::new(),
             tax_number: String::new(),
+            day_end_hour: None,
             is_setup_pending: false,
         };
         let store = StoreRecord { zone: zone.parse().ok(), ..StoreRecord::new(house.store.clone()) };

@@ -54,6 +54,30 @@ fn the_store_keeps_the_business_day() {
 }
 
 #[test]
+fn tills_that_are_cashed_up_in_turn_do_not_stop_the_day() {
+    check(
+        r#"
+{"do":"open_shift","till":2,"at":"2026-06-01T22:00:00","operator":"2","pin":"2222","float":"0.00"}
+{"do":"settle"}
+{"do":"close_shift","till":1,"counted":"5000.00"}
+{"do":"open_shift","at":"2026-06-02T05:00:00","operator":"1","pin":"1111","float":"0.00"}
+{"do":"sell","code":"MILK"}
+{"do":"pay","tender":"cash","amount":"89.90","expect":{"receipt.business_day":"2026-06-01"}}
+{"do":"sell","at":"2026-06-02T16:00:00","code":"MILK"}
+{"do":"pay","tender":"card","amount":"89.90","expect":{"receipt.business_day":"2026-06-02"}}
+{"do":"close_shift","till":2,"counted":"0.00"}
+{"do":"settle"}
+{"do":"open_shift","operator":"2","pin":"2222","float":"0.00"}
+{"do":"close_shift","counted":"0.00","expect":{"totals.business_day":"2026-06-02"}}
+{"do":"close_shift","till":1,"counted":"89.90","expect":{"totals.business_day":"2026-06-01"}}
+{"do":"settle"}
+{"do":"report","name":"sales","args":{"by":"day"},"expect":{"rows.0.net":"89.90","rows.1.day":"2026-06-02","rows.1.net":"89.90"}}
+{"do":"report","name":"four_way","args":{"to":"2026-06-01","only":"differences"},"expect":{"rows":[]}}
+"#,
+    );
+}
+
+#[test]
 fn training_leaves_nothing() {
     let store = StoreId::new("S1").expect("a store");
     check_and(

@@ -85,6 +85,30 @@ pub(super) fn row<'a>(page: &'a str, begins: &str) -> Vec<&'a str> {
 }
 
 #[test]
+fn a_day_that_is_over_closes_while_a_shift_sells_on() {
+    in_system(async {
+        let mut store = Store::open(Clock::by_hand(at(1, 22))).await;
+        let session = store.sign_in("store_admin").await;
+        let till = TILLS[0];
+        store.chain.ensure_till(&store.store.clone(), till).await.expect("a till");
+        store.open_shift(till).await;
+        for hour in [3, 9] {
+            store.chain.set_time(None, at(2, hour));
+            store.sells(till, 1).await;
+        }
+        store.sees(&[till]).await;
+
+        assert_eq!(store.close_day(&session, "2026-06-01").await.0, StatusCode::SEE_OTHER);
+        let page = store.page("/days", &session).await;
+        assert_eq!(row(&page, "1 Jun 2026")[2..], ["store_admin", "all", "10.00", "0.00"]);
+        assert!(page.contains("value=\"2026-06-02\""), "no shift has begun on the next day");
+        let (_, said) = store.close_day(&session, "2026-06-02").await;
+        assert!(said.contains("Till 1 has a shift of 2 Jun 2026 open"), "{said}");
+        store.chain.stop().await;
+    });
+}
+
+#[test]
 #[ignore = "slow"]
 fn a_till_that_is_away_for_days_holds_up_no_closing_and_corrects_its_day_later() {
     in_system(async {
@@ -153,7 +177,7 @@ fn a_till_that_is_away_for_days_holds_up_no_closing_and_corrects_its_day_later()
         let page = store.page("/days", &session).await;
         assert_eq!(row(&page, "18 Jun 2026")[2..], ["store_admin", "all", "10.00", "0.00"]);
 
-        // The head office counts each receipt on the business day of its shift.
+        // The head office counts each receipt on its own business day.
         let by_day = sales(&mut store.chain, "day").await;
         assert_eq!((by_day["2026-06-01"].count, by_day["2026-06-02"].count, by_day["2026-06-18"].count), (9, 1, 1));
         assert_eq!(numbered_without_a_gap(&store.chain).await, 9 + 16 + 1);

@@ -1,7 +1,7 @@
 //! Closing a store's business day, once all reachable tills have reported.
 //!
 //! An offline till must not hold up the shop: its part of the day is marked "not reported". Its late documents are
-//! posted to their shift's day as usual. The closing figures stay, and the difference is shown as a correction.
+//! posted to their own day as usual. The closing figures stay, and the difference is shown as a correction.
 
 use std::collections::BTreeMap;
 use std::iter::Sum;
@@ -12,6 +12,7 @@ use db::database::Database;
 use db::{Executor, QueryExt, SelectExt};
 use domain::ids::StoreId;
 use migrations::trade::{closed_day, closed_day_till, sales_hour, shift, till_state};
+use runtime::clock::Clock;
 use sea_orm::sea_query::Expr;
 use sea_orm::{
     ColumnTrait, DatabaseConnection, DbErr, EntityTrait, ExprTrait, FromQueryResult, IntoActiveModel, QueryFilter,
@@ -109,33 +110,52 @@ pub enum CloseError {
     Database(#[from] DbErr),
 }
 
-/// Close `day`. `today` is the store's current date; `tills` are the tills it currently knows.
+/// Closes `day`. `tills` are those that the store knows now. Once the day is over, their shifts may stay open.
 pub async fn close(
     database: &Database,
     store: &StoreId,
     day: NaiveDate,
     tills: &[TillNow],
     by: &str,
-    at_ms: i64,
-    today: NaiveDate,
+    clock: &Clock,
 ) -> Result<ClosedDay, CloseError> {
-    if day > today {
+    if day > clock.today() {
         return Err(CloseError::NotBegun(day));
     }
+    let is_over = clock.day_rule().day_of(clock.now().naive_local(), Some(day)) > day;
     let transaction = database.begin().await?;
     let key = (store.to_string(), day);
     if closed_day::Entity::find_by_id(key).fetch_optional(&transaction).await?.is_some() {
         return Err(CloseError::Closed(day));
     }
 
+    if !is_over {
+        require_shifts_closed(&transaction, store, day, tills).await?;
+    }
     let tills = closing_figures(&transaction, store, day, tills).await?;
-    let closed = ClosedDay { day, closed_ms: at_ms, closed_by: by.to_owned(), tills };
+    let closed = ClosedDay { day, closed_ms: clock.now_ms(), closed_by: by.to_owned(), tills };
     insert_closed_day(&transaction, store, &closed).await?;
     transaction.commit().await?;
     Ok(closed)
 }
 
-/// Returns what each till has sold, unless one that is online has not finished the day.
+/// A shift that has begun on an earlier day still sells on this one.
+async fn require_shifts_closed(
+    db: &dyn Executor,
+    store: &StoreId,
+    day: NaiveDate,
+    tills: &[TillNow],
+) -> Result<(), CloseError> {
+    let select = "SELECT t.till FROM till_state t JOIN shift s ON s.store = t.store AND s.till = t.till \
+        AND s.shift = t.shift WHERE t.store = $1 AND s.closed_ms IS NULL AND s.business_day <= $2 ORDER BY t.till";
+    let open: Vec<i64> = db::sql(select, [store.as_str().into(), day.into()]).fetch_column(db).await?;
+    match open.into_iter().find(|open| tills.iter().any(|now| now.till == *open && now.is_online)) {
+        Some(till) => Err(CloseError::ShiftOpen { till, day }),
+        None => Ok(()),
+    }
+}
+
+/// Returns what each till has sold, unless one that is online is still sending.
 async fn closing_figures(
     db: &dyn Executor,
     store: &StoreId,
@@ -148,14 +168,11 @@ async fn closing_figures(
     let mut rows = Vec::new();
     for TillNow { till, is_online, is_synced } in all_tills(db, store, tills).await? {
         let TillShifts { has_open, has_closed } = shifts.get(&till).copied().unwrap_or_default();
-        if has_open && is_online {
-            return Err(CloseError::ShiftOpen { till, day });
-        }
         if is_online && !is_synced {
             return Err(CloseError::Sending { till });
         }
         let at_closing = sold.get(&(day, till)).copied().unwrap_or_default();
-        let reported = !has_open && (is_synced || has_closed);
+        let reported = is_synced || (has_closed && !has_open);
         rows.push(TillOfDay { till, reported, at_closing, now: at_closing });
     }
     Ok(rows)
@@ -208,7 +225,7 @@ pub async fn newest(database: &DatabaseConnection, store: &StoreId, limit: u64) 
     Ok(closed.collect())
 }
 
-/// The first business day with a shift after the last closed day.
+/// The first business day with a shift or a sale after the last closed day.
 pub async fn first_open(database: &DatabaseConnection, store: &StoreId) -> Result<Option<NaiveDate>, DbErr> {
     let last: Option<NaiveDate> = closed_day::Entity::find()
         .select_only()
@@ -229,7 +246,14 @@ pub async fn first_open(database: &DatabaseConnection, store: &StoreId) -> Resul
         Some(last) => first_shift.filter(shift::Column::BusinessDay.gt(last)),
         None => first_shift,
     };
-    first_shift.fetch_value(database).await
+    let first_shift: Option<NaiveDate> = first_shift.fetch_value(database).await?;
+
+    // A long shift sells on days on which none begins.
+    let Some(last) = last else { return Ok(first_shift) };
+    let select =
+        "SELECT business_day FROM sales_hour WHERE business_day > $1 AND store = $2 ORDER BY business_day LIMIT 1";
+    let first_sale = db::sql(select, [last.into(), store.as_str().into()]).fetch_value(database).await?;
+    Ok(first_shift.into_iter().chain(first_sale).min())
 }
 
 /// The tills in `seen`, plus any that ever sold in this store.

@@ -240,7 +240,7 @@ async fn read_snapshot(
         stores.entry(link.name.clone()).or_default().keep_newest_link(link);
     }
     for (code, store) in &mut stores {
-        store.day = clock.of_store(code).now().date_naive();
+        store.day = clock.of_store(code).today();
     }
     for cursor in inbox::progress(reader).await? {
         if let Some(store) = stores.get_mut(&cursor.peer) {

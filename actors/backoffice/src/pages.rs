@@ -50,7 +50,7 @@ impl TradeState {
     fn today(&self, arguments: &ReportArguments) -> NaiveDate {
         let only_allowed = arguments.allowed.only().filter(|codes| codes.len() == 1).map(|codes| codes[0]);
         let store = arguments.store.as_deref().or(only_allowed);
-        store.map_or_else(|| self.clock.now(), |store| self.clock.of_store(store).now()).date_naive()
+        store.map_or_else(|| self.clock.today(), |store| self.clock.of_store(store).today())
     }
 }
 

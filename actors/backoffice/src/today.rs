@@ -4,10 +4,9 @@
 
 use std::collections::BTreeMap;
 
-use chrono::{DateTime, Days, FixedOffset, NaiveDate};
+use chrono::{DateTime, FixedOffset, NaiveDate};
 use db::QueryExt;
 use db::lookup::LookupSpec;
-use domain::zone::Zone;
 use migrations::trade::{sales_hour, shift};
 use runtime::clock::Clock;
 use sea_orm::{ColumnTrait, DatabaseConnection, DbErr, ExprTrait, FromQueryResult};
@@ -55,11 +54,10 @@ struct StoreClock {
 }
 
 impl StoreClock {
-    /// `zone` is the store's recorded one, which also knows of a clock change since the last shift.
-    fn day(self, now: DateTime<FixedOffset>, zone: Option<Zone>) -> NaiveDate {
-        let local = zone.map_or_else(|| now.with_timezone(&self.offset), |zone| zone.local(&now)).date_naive();
-        // A shift that runs past midnight keeps its opening day. One left open for longer is ignored.
-        self.open.filter(|open| *open >= local - Days::new(1)).unwrap_or(local)
+    fn day(self, now: DateTime<FixedOffset>, of_store: &Clock) -> NaiveDate {
+        // A recorded zone also knows of a clock change since the last shift.
+        let local = of_store.zone().map_or_else(|| now.with_timezone(&self.offset), |zone| zone.local(&now));
+        of_store.day_rule().day_of(local.naive_local(), self.open)
     }
 }
 
@@ -72,7 +70,7 @@ impl TodayByStore {
         tills: &[TillState],
     ) -> Result<(), DbErr> {
         let now = clock.now();
-        let day_of = |store: &str, of_shifts: StoreClock| of_shifts.day(now, clock.of_store(store).zone());
+        let day_of = |store: &str, of_shifts: StoreClock| of_shifts.day(now, &clock.of_store(store));
         let mut by_store: BTreeMap<&str, Vec<TillState>> = BTreeMap::new();
         for till in tills {
             by_store.entry(&till.store).or_default().push(till.clone());

@@ -8,6 +8,7 @@
 pub mod admission;
 pub mod checks;
 mod controls;
+mod day_end;
 pub mod devices;
 pub mod records;
 pub mod registering;

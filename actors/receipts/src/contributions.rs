@@ -54,7 +54,7 @@ async fn for_customer(page: &PanelPage, numbers: &[String], may_see_numbers: boo
     latest.link.take_if(|_| !may_see_numbers);
     let mut answer = Contribution::of_panels(vec![latest]);
 
-    let today = page.clock.now().date_naive();
+    let today = page.clock.today();
     let since = today - Days::new(today.day0().into()) - Months::new(11);
     let mut spent = Vec::new();
     for number in numbers {

@@ -129,7 +129,7 @@ async fn form_section(page: &ReceiptsPage, typed: &FormData, first_day: Option<N
     fields.extend(RARE_FIELDS.into_iter().filter(|name| !text(typed, name).is_empty()).map(text_field));
 
     let mut section = Section::new(l10n.tr("menu-receipts"));
-    let today = page.clock.of_store(chosen_store).now().date_naive();
+    let today = page.clock.of_store(chosen_store).today();
     for (label, day) in [("day-today", today), ("day-yesterday", today - Days::new(1))] {
         let day = day.to_string();
         let address = with_query(PATH, [("from", day.as_str()), ("to", &day), ("store", chosen_store)]);

@@ -62,7 +62,11 @@ pub fn register(
     upstream: ActorRef<Question>,
 ) -> RestaurantHandle {
     let reader = database.reader.clone();
-    let records = StoreRecords { store: store_code.clone(), reader: context.database.reader.clone() };
+    let records = StoreRecords {
+        store: store_code.clone(),
+        reader: context.database.reader.clone(),
+        clock: context.clock.clone(),
+    };
     let store = OrderStore { database };
     let clock = context.clock.clone();
     let (published, menu) = watch::channel(Arc::default());

@@ -91,7 +91,7 @@ impl TillAccounts {
 
 /// Returns the version of each programme that is in force today.
 fn programmes(till_state: &TillState) -> Vec<LoyaltyProgramme> {
-    let Ok(day) = till_state.shift().map(|shift| shift.business_day) else { return Vec::new() };
+    let Ok(day) = till_state.business_day() else { return Vec::new() };
     let loyalty = till_state.section::<Loyalty>();
     let all = &loyalty.programmes;
     let mut assets: Vec<u32> = all.iter().map(|programme| programme.asset).collect();

@@ -215,7 +215,9 @@ impl Till {
             Do::ToggleReturn => choose_next(till_state, None).await,
             Do::ReturnByFiscalCode { code } => choose_next(till_state, Some(code)).await,
             Do::OpenShift { operator, pin, float } => {
-                open_shift(till_state, devices, licensing, &dialogue.answers, operator, pin, float).await
+                let reply = open_shift(till_state, devices, licensing, &dialogue.answers, operator, pin, float).await?;
+                Box::pin(self.reopen_carried_sale()).await;
+                Ok(reply)
             }
             Do::MoveCash { kind, amount, reason } => move_cash(till_state, devices, kind, amount, reason).await,
             Do::ReportX => report_x(till_state, devices, participants.open_checks().await).await,

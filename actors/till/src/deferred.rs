@@ -20,11 +20,12 @@ pub struct LinkedReceipt {
     pub(crate) offset: Option<Money>,
 }
 
-/// A sale whose terminal answer was lost. The module `unsettled` parks and recalls it.
+/// A sale whose terminal answer was lost, or whose shift has expired. The module `unsettled` parks and recalls it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnsettledWork {
     pub(crate) parked: ParkedReceipt,
-    pub(crate) payment: TerminalWork,
+    /// It is `None` if the sale only waits for the next shift.
+    pub(crate) payment: Option<TerminalWork>,
     /// The journal entries that hold the receipt, both inclusive.
     pub(crate) first_entry: u64,
     pub(crate) last_entry: u64,

@@ -34,6 +34,7 @@
 //! Must never: decide a price, a limit or a tax outside `domain`, or wait for the store in order to sell.
 
 mod accounts;
+mod business_day;
 mod buyer;
 pub mod catalogue;
 mod changing;

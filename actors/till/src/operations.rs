@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use chrono::{DateTime, FixedOffset, NaiveDate, TimeDelta};
+use chrono::{DateTime, FixedOffset, NaiveDate};
 use domain::drawer::{DrawerCheck, likely_causes};
 use domain::ids::OperatorNumber;
 use domain::limits::AMOUNT_MAX;
@@ -11,7 +11,7 @@ use domain::money::Money;
 use domain::receipt::{FiscalBaseline, FiscalProof};
 use domain::rights::{RightRequest, TillRight};
 use domain::sale_error::SaleError;
-use domain::shift::Shift;
+use domain::shift::{CLOCKS_DIFFER_MAX, Shift};
 use link::requests::{BusinessDayRpc, NilBody, PlainText, ProgramRpc, StoreTimeRpc, ask_above, is_ahead};
 use messages::v1::document::{AuditKind, CashKind, CashMoved, Document, ShiftClosed, ShiftOpened, ShiftTotals};
 use messages::v1::requests::{AskBusinessDay, BusinessDay};
@@ -28,12 +28,10 @@ use crate::store::TillChanges;
 use crate::till_state::{TillState, refused, to_the_minute};
 use crate::till_status::{BegunOperation, FiscalOperation, JournalRecord, SignedOn};
 use crate::upstream::ask;
-use crate::{records, wire};
+use crate::{records, unsettled, wire};
 
 /// How long to wait for each answer from the store when opening a shift.
 const DAY_DEADLINE: Duration = Duration::from_secs(2);
-/// A till whose clock is further from its store's asks before it opens a shift.
-const CLOCKS_DIFFER_MAX: TimeDelta = TimeDelta::minutes(10);
 
 pub(crate) async fn open_shift(
     till_state: &mut TillState,
@@ -76,12 +74,12 @@ pub(crate) async fn open_shift(
     }
 
     // This only checks the float. The real shift opens once the device has opened its own.
-    Shift::open(1, till_state.now(), till_state.now().date_naive(), operator.number.clone(), float).map_err(refused)?;
+    Shift::open(1, till_state.now(), till_state.today(), operator.number.clone(), float).map_err(refused)?;
     let returns_only = !licensing.may_sell(till_state, &operator).await?;
     till_state.commit_if_any(trusted).await?;
     close_stray_shift(till_state, devices, &operator).await?;
     Box::pin(devices.settle_terminals(till_state)).await;
-    let business_day = business_day(till_state).await;
+    let business_day = Some(business_day(till_state).await);
     begin_operation(till_state, devices, FiscalOperation::OpenShift { operator, float, business_day, returns_only })
         .await
 }
@@ -114,10 +112,11 @@ pub(crate) async fn require_store_not_older(till_state: &TillState) -> Result<()
 }
 
 /// The store keeps the business day; a till that cannot ask goes by its own clock.
-async fn business_day(till_state: &TillState) -> Option<NaiveDate> {
+async fn business_day(till_state: &TillState) -> NaiveDate {
     let question = AskBusinessDay { at: till_state.now() };
-    let answer: BusinessDay = ask::<BusinessDayRpc>(till_state.upstream.as_ref(), &question, DAY_DEADLINE).await?;
-    Some(answer.day)
+    let answer: Option<BusinessDay> =
+        ask::<BusinessDayRpc>(till_state.upstream.as_ref(), &question, DAY_DEADLINE).await;
+    answer.map_or_else(|| till_state.today(), |answer| answer.day)
 }
 
 /// Closes a shift that is open only on the device, left by another till or from before a disk was replaced.
@@ -162,19 +161,21 @@ pub(crate) async fn close_shift(
     open_checks: Vec<OpenCheck>,
 ) -> Result<TillReply, TillError> {
     let shift = till_state.shift()?;
-    let expired = shift.is_expired(till_state.now());
+    let is_expired = devices.is_shift_expired(till_state);
+    let is_overdue = is_expired || till_state.is_shift_overdue();
     let expected = shift.cash_expected();
     let not_counted = counted.is_none();
-    if not_counted && !expired {
+    if not_counted && !is_overdue {
         return Err(refused(SaleError::NotCounted));
     }
     let CountedCash { amount: counted, pieces } = counted.unwrap_or_else(|| CountedCash::from(expected));
     check_counted(counted)?;
-    if till_state.receipt().is_some() {
+    let carries_sale = is_expired && unsettled::can_carry_over(till_state);
+    if till_state.receipt().is_some() && !carries_sale {
         return Err(refused(SaleError::ReceiptOpen));
     }
     // An expired shift makes no more receipts, so there the sale has to wait for the next one.
-    if till_state.status().unsettled.is_some() && !expired {
+    if till_state.status().parked_payment().is_some() && !is_overdue {
         return Err(refused(SaleError::PaymentParked));
     }
 
@@ -198,6 +199,9 @@ pub(crate) async fn close_shift(
 
     check_journal(till_state).await?;
     till_state.commit_if_any(permitted).await?;
+    if carries_sale {
+        unsettled::set_aside(till_state, String::new(), None).await?;
+    }
     let operation = FiscalOperation::CloseShift { counted, pieces, not_counted, approver, open_checks };
     begin_operation(till_state, devices, operation).await
 }
@@ -220,7 +224,7 @@ pub(crate) async fn close_remotely(
     if till_state.receipt().is_some() {
         return Err(refused(SaleError::ReceiptOpen));
     }
-    if till_state.status().unsettled.is_some() {
+    if till_state.status().parked_payment().is_some() {
         return Err(refused(SaleError::PaymentParked));
     }
     check_journal(till_state).await?;

@@ -41,22 +41,7 @@ const PARKED_DEADLINE: Duration = Duration::from_secs(3);
 impl Till {
     pub(crate) async fn park(&mut self, name: String) -> Result<TillReply, TillError> {
         self.till_state.may_sell()?;
-        if self.till_state.status().linked.is_some() {
-            return Err(refused(SaleError::ExchangeOpen));
-        }
-        if let Some(receipt) = self.till_state.receipt() {
-            if receipt.pays_check() {
-                // Parking frees the check, which could then be paid twice.
-                return Err(refused(SaleError::OnCheck));
-            }
-            if receipt.order().is_some() {
-                // Parking frees the order, which could then be handed over twice.
-                return Err(refused(SaleError::OrderOpen));
-            }
-            if receipt.live_lines().any(|line| line.traits.ticket.is_some()) {
-                return Err(refused(SaleError::HasTickets));
-            }
-        }
+        require_parkable(&self.till_state)?;
         if pending_request(&self.till_state).is_some() {
             return self.park_unsettled(name).await;
         }
@@ -67,7 +52,7 @@ impl Till {
         let records = till_state.decide(&input)?;
         // Parking releases any redeemed points.
         let parked = till_state.after_input(&input)?;
-        let mut ended = wire::receipt(&till_state.settings, till_state.shift()?.business_day, &parked, at, None);
+        let mut ended = wire::receipt(&till_state.settings, till_state.business_day_at(at)?, &parked, at, None);
         for (stored, line) in ended.lines.iter_mut().zip(parked.lines()) {
             stored.of_line = line.of_line;
         }
@@ -113,6 +98,26 @@ impl Till {
         let last = till_state.receipt().and_then(|receipt| receipt.lines().last()).map(|line| line.number);
         Ok(TillReply { notes, ..dialogue.added(till_state, last) })
     }
+}
+
+/// Refuses if others have tied something to the open receipt's id, which parking ends.
+pub(crate) fn require_parkable(till_state: &TillState) -> Result<(), TillError> {
+    if till_state.status().linked.is_some() {
+        return Err(refused(SaleError::ExchangeOpen));
+    }
+    let Some(receipt) = till_state.receipt() else { return Ok(()) };
+    if receipt.pays_check() {
+        // Parking frees the check, which could then be paid twice.
+        return Err(refused(SaleError::OnCheck));
+    }
+    if receipt.order().is_some() {
+        // Parking frees the order, which could then be handed over twice.
+        return Err(refused(SaleError::OrderOpen));
+    }
+    if receipt.live_lines().any(|line| line.traits.ticket.is_some()) {
+        return Err(refused(SaleError::HasTickets));
+    }
+    Ok(())
 }
 
 pub(crate) async fn list_parked(till_state: &mut TillState) -> Result<TillReply, TillError> {

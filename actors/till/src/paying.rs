@@ -309,7 +309,7 @@ async fn permit_payment(till_state: &mut TillState, kind: TenderKind) -> Result<
             Some(_) => RightRequest::Right(TillRight::ReturnByFiscalCode),
             None if receipt.live_lines().all(Line::is_bought_back) => return Ok(permitted),
             None => {
-                let before = till_state.status().blind_returns_of_day(till_state.shift()?);
+                let before = till_state.status().blind_returns_on(till_state.business_day()?);
                 RightRequest::ReturnsWithoutReceipt { sum: before + total - receipt.bought_back() }
             }
         };

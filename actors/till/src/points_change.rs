@@ -43,7 +43,7 @@ pub(crate) async fn keep_change(
     let rounding = till_state.cash_rounding();
     let change = cash - receipt.due_in_cash(rounding);
     let (money, amount) = programme.change_to_points(change).ok_or_else(|| refused(SaleError::NoChangeToKeep))?;
-    let day = till_state.shift()?.business_day;
+    let day = till_state.business_day()?;
     let expires_on = loyalty::expires_on(&programme.expiry, day, day);
     let points = Some(BoughtPoints { asset: programme.asset, amount, expires_on });
 

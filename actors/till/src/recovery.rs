@@ -305,6 +305,7 @@ fn loss_note(till_state: &TillState, subject: String, reason: String, amount: Op
             .unwrap_or_else(|| OperatorNumber(String::new())),
         subject,
         reason,
+        business_day: None,
         approver: None,
         amount,
         receipt: None,

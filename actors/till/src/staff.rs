@@ -290,6 +290,7 @@ impl TillState {
             approver: None,
             amount: None,
             receipt: self.receipt().map(|receipt| receipt.opening().uid),
+            business_day: self.business_day().ok().filter(|day| *day != shift.business_day),
         })
     }
 }

@@ -233,7 +233,8 @@ impl TillState {
     }
 
     pub(crate) fn may_make_receipts(&self) -> Result<(), TillError> {
-        if self.shift()?.is_expired(self.now()) {
+        self.shift()?;
+        if self.is_shift_expired() {
             return Err(refused(SaleError::ShiftExpired));
         }
         self.require_right_clock()?;

@@ -16,6 +16,7 @@ use domain::receipt::{OpenReceipt, ReceiptEvent, ReceiptKind};
 use domain::rights::RightGrant;
 use domain::shift::Shift;
 use domain::tender::TenderKind;
+use messages::v1::view::TerminalWork;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -57,7 +58,8 @@ pub(crate) struct TillStatus {
     /// The sale that the next return refers to.
     #[serde(default)]
     pub(crate) fiscal_code: Option<FiscalCode>,
-    /// Returns without receipt of earlier shifts of this business day.
+    /// It is added to the shift's own returns without a receipt to give those of this business day: what earlier
+    /// shifts returned on it, or less what this shift returned on earlier days.
     #[serde(default)]
     pub(crate) blind_returns: Option<(NaiveDate, Money)>,
     /// When the node above last answered about marked units.
@@ -82,6 +84,9 @@ pub(crate) struct TillStatus {
     pub(crate) linked: Option<Box<LinkedReceipt>>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) unsettled: Option<Box<UnsettledWork>>,
+    /// The open shift has closed a receipt on this business day, which is after its first.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    later_day: Option<NaiveDate>,
     /// The shift was opened without a licence to sell.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) returns_only: bool,
@@ -118,6 +123,16 @@ impl TillStatus {
     /// Returns the open shift, if the till has opened it by itself.
     pub(crate) fn online_shift(&self) -> Option<&Shift> {
         self.shift.as_ref().filter(|shift| shift.operator == SignedOn::online().number)
+    }
+
+    /// Returns the business day of the last receipt of `shift`, which is the open one.
+    pub(crate) fn day_so_far(&self, shift: &Shift) -> NaiveDate {
+        self.later_day.unwrap_or(shift.business_day)
+    }
+
+    /// Returns the payment whose terminal answer was lost, and whose sale is parked.
+    pub(crate) fn parked_payment(&self) -> Option<&TerminalWork> {
+        self.unsettled.as_ref()?.payment.as_ref()
     }
 
     /// For a receipt event, `receipt` is the receipt it belongs to, as paid.
@@ -162,6 +177,10 @@ impl TillStatus {
             }
             JournalRecord::AgeCheckDeferred { item, years } => {
                 self.deferred_ages.insert(item.clone(), *years);
+            }
+            JournalRecord::DayBegan { day } => {
+                self.blind_returns = Some((*day, -self.blind_returns_of_shift()));
+                self.later_day = Some(*day);
             }
             JournalRecord::Unlinked => self.linked = None,
             JournalRecord::PaymentParked(unsettled) => self.unsettled = Some(unsettled.clone()),
@@ -213,11 +232,18 @@ impl TillStatus {
         }
     }
 
-    /// Total returns without a receipt on the business day of `shift`, including earlier shifts.
-    pub(crate) fn blind_returns_of_day(&self, shift: &Shift) -> Money {
-        let before = self.blind_returns.filter(|(day, _)| *day == shift.business_day);
-        before.map_or(Money::ZERO, |(_, sum)| sum) + shift.returns_without_receipt
-            - self.bought_back.unwrap_or_default()
+    /// Returns the total of returns without a receipt on the current business `day`, over all shifts at this till.
+    pub(crate) fn blind_returns_on(&self, day: NaiveDate) -> Money {
+        if self.shift.as_ref().is_none_or(|shift| self.day_so_far(shift) != day) {
+            return Money::ZERO;
+        }
+        let carried = self.blind_returns.filter(|(carried_day, _)| *carried_day == day);
+        carried.map_or(Money::ZERO, |(_, sum)| sum) + self.blind_returns_of_shift()
+    }
+
+    fn blind_returns_of_shift(&self) -> Money {
+        let all = self.shift.as_ref().map_or(Money::ZERO, |shift| shift.returns_without_receipt);
+        all - self.bought_back.unwrap_or_default()
     }
 
     fn apply_event(&mut self, event: &ReceiptEvent, receipt: Option<&OpenReceipt>) {
@@ -255,10 +281,11 @@ impl TillStatus {
                 self.unsettled.take_if(|unsettled| opening.recalled == Some(unsettled.parked.uid));
             }
             ReceiptEvent::Closed { .. } => {
+                let later_day = self.later_day;
                 let (shift, receipt) = self.shift_and_receipt(receipt);
                 let before = shift.returns_without_receipt;
                 shift.count_receipt(receipt);
-                let day = shift.business_day;
+                let day = later_day.unwrap_or(shift.business_day);
                 if shift.returns_without_receipt > before && receipt.bought_back().is_positive() {
                     *self.bought_back.get_or_insert_default() += receipt.bought_back();
                 }
@@ -271,9 +298,10 @@ impl TillStatus {
             ReceiptEvent::Released { kind, key } if kind.is_of_account() => {
                 self.release(key.parse().expect("a claim of an account is named by its operation"));
             }
-            // TL-12: a sale that may have been paid keeps its holds.
+            // TL-12: a sale that comes back as it was keeps its holds.
             ReceiptEvent::Parked { .. } => {
-                self.release_holds(receipt.filter(|receipt| receipt.pending_payment().is_none()))
+                let kept = self.unsettled.as_ref().map(|unsettled| unsettled.parked.uid);
+                self.release_holds(receipt.filter(|receipt| Some(receipt.opening().uid) != kept))
             }
             ReceiptEvent::Cancelled { .. } => {
                 self.linked = None;
@@ -342,7 +370,9 @@ impl TillStatus {
     }
 
     pub(crate) fn close_shift(&mut self) {
-        self.blind_returns = self.shift.as_ref().map(|shift| (shift.business_day, self.blind_returns_of_day(shift)));
+        let last_day = self.shift.as_ref().map(|shift| self.day_so_far(shift));
+        self.blind_returns = last_day.map(|day| (day, self.blind_returns_on(day)));
+        self.later_day = None;
         self.shift = None;
         self.bought_back = None;
         self.buyer = Buyer::default();

@@ -160,10 +160,10 @@ impl Cashier {
             // The demonstration keeps its data, so it may find a receipt or a shift of another day.
             self.ask_till(TillCommand::Cancel).await;
             let view = self.node.views.borrow().clone();
-            if view.shift_expired {
+            if view.shift_overdue {
                 self.ask_till(TillCommand::CloseShift { counted: None }).await;
             }
-            if view.shift_expired || view.shift.is_none() {
+            if view.shift_overdue || view.shift.is_none() {
                 self.ask_till(TillCommand::OpenShift { operator: operator.clone(), pin: pin.to_owned(), float: FLOAT })
                     .await;
             }

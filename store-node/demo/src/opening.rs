@@ -55,6 +55,7 @@ async fn name_business(chain: &Chain, product: Product, market: Market) -> anyho
         product,
         address: String::new(),
         tax_number: String::new(),
+        day_end_hour: Some(Business::usual_day_end(product)),
         is_setup_pending: false,
     };
     Ok(records.put_business("demo", &business).await?)

@@ -65,6 +65,8 @@ pub async fn work(
         last: None,
         gift: None,
     };
+    // Without a fiscal device a shift of another day would sell on. Any younger one refuses this.
+    shopper.ask(TillCommand::CloseShift { counted: None }).await.ok();
     loop {
         if let Err(error) = shopper.open_shift().await
             && !error.is_transient()

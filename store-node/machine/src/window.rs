@@ -101,6 +101,7 @@ impl TerminalWindow {
             operator: None,
             shift: None,
             shift_expired: false,
+            shift_overdue: false,
             sequence: 1,
             mode: TillMode::SignedOff,
             kind: ReceiptKind::Sale,

@@ -73,6 +73,7 @@ async fn name_business(house: &House) {
         product: Product::Show,
         address: String::new(),
         tax_number: String::new(),
+        day_end_hour: None,
         is_setup_pending: false,
     };
     let records = house.chain.hq().expect("it runs").records();

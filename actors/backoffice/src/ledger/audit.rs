@@ -23,6 +23,8 @@ pub(super) async fn noted(
     let till = i64::from(noted.till.0);
     let number = i64::from(noted.shift);
     let shift = shift::Entity::find_by_id((store.clone(), till, number)).fetch_optional(transaction).await?;
+    // Outside a shift, use the till's local date.
+    let business_day = noted.business_day.or(shift.map(|shift| shift.business_day)).unwrap_or(noted.at.date_naive());
     raise_incident(transaction, &noted).await?;
 
     let row = audit::ActiveModel {
@@ -30,8 +32,7 @@ pub(super) async fn noted(
         store: Set(store),
         till: Set(till),
         shift: Set(number),
-        // Outside a shift, use the till's local date.
-        business_day: Set(shift.map_or_else(|| noted.at.date_naive(), |shift| shift.business_day)),
+        business_day: Set(business_day),
         at_ms: Set(noted.at.timestamp_millis()),
         offset_s: Set(i64::from(noted.at.offset().local_minus_utc())),
         kind: Set(word_of(&noted.kind).to_owned()),

@@ -107,7 +107,7 @@ pub async fn page(page: Page<ViewSales, TradeState>, query: Query<Lenient<DayQue
     let store = query.store.as_str();
     let stores = chosen_stores(&page, store)?;
     let today = page.now.borrow().stores.iter().filter(|store| stores.has(&store.code)).map(|store| store.day).max();
-    let today = today.unwrap_or_else(|| page.clock.now().date_naive());
+    let today = today.unwrap_or_else(|| page.clock.today());
     let day = match query.day.as_str() {
         "" => today,
         text => text.parse().map_err(|_| refused_in(l10n, ReportError::NotADay(text.to_owned())))?,

@@ -125,10 +125,8 @@ async fn close_day(page: &Page<CloseDays, BusinessDaysState>, typed: &str) -> Re
     }
     let tills: Vec<TillNow> = peers.iter().filter_map(till_now).collect();
 
-    let now = page.clock.now();
-    let at_ms = now.timestamp_millis();
     let by = page.principal.name.as_str();
-    let closed = days::close(&page.database, &page.store, day, &tills, by, at_ms, now.date_naive()).await;
+    let closed = days::close(&page.database, &page.store, day, &tills, by, &page.clock).await;
     let closed = closed.map_err(|error| refused(page, error))?;
     let away = closed.tills.iter().filter(|till| !till.reported).count();
     tracing::info!(%day, by, away, "a business day was closed");

@@ -22,7 +22,7 @@ pub(super) async fn contribute(page: &Page<(), TradeState>, seller: &SellerTopic
         SellerTopic::Till { store, till } => (store.as_str(), till.to_string(), ""),
         SellerTopic::Cashier(number) => ("", String::new(), number.0.as_str()),
     };
-    let today = page.clock.of_store(store).now().date_naive();
+    let today = page.clock.of_store(store).today();
     let first = today - Days::new(CHART_DAYS - 1);
     let allowed = page.principal.stores.clone();
     let period = ReportArguments { from: Some(first), to: Some(today), allowed, ..ReportArguments::default() };

@@ -3,24 +3,26 @@
 //!
 //! Receipts are decoded only where the sums differ. A party that gave no figure has an empty cell.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
+use chrono::{DateTime, NaiveDate};
 use db::{QueryExt, SelectExt};
 use domain::money::Money;
 use domain::receipt::ReceiptKind;
+use domain::shift::CLOCKS_DIFFER_MAX;
 use domain::tender::TenderKind;
 use messages::v1::document::{DeviceTotals, ShiftClosed, ShiftTotals};
 use messages::v1::receipt::Receipt;
 use migrations::trade::shift;
 use sea_orm::sea_query::{Expr, Query};
-use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, FromQueryResult};
+use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, ExprTrait, FromQueryResult};
 use web::report::{
     Report, ReportArguments, ReportError, ReportFuture, ReportParameter, ReportResult, ReportSpec, ReportTable,
     not_too_many,
 };
 
 use super::reconcile;
-use super::rows::{DOCUMENTS_MAX, StoredShiftKey, of_shifts, read_of, shifts, within};
+use super::rows::{DOCUMENTS_MAX, StoredShiftKey, of_shifts, on_days, read_of, shifts};
 use super::trade_spec;
 use crate::find_receipt::is_closed;
 
@@ -122,9 +124,12 @@ impl ShiftCounts {
     }
 
     async fn receipts(&self, database: &DatabaseConnection) -> Result<Vec<ShiftReceipt>, ReportError> {
-        let select = "SELECT kind, body FROM receipt WHERE business_day = $1 AND store = $2 AND till + 0 = $3 AND shift + 0 = $4 ORDER BY at_ms LIMIT $5";
+        let select = "SELECT kind, body FROM receipt WHERE business_day BETWEEN $1 AND $2 AND store = $3 \
+            AND till + 0 = $4 AND shift + 0 = $5 ORDER BY at_ms LIMIT $6";
         let shift::Model { business_day, ref store, till, shift, .. } = self.shift;
-        let values = [business_day.into(), store.into(), till.into(), shift.into(), (DOCUMENTS_MAX as i64 + 1).into()];
+        let limit = DOCUMENTS_MAX as i64 + 1;
+        let values =
+            [business_day.into(), last_day(&self.shift).into(), store.into(), till.into(), shift.into(), limit.into()];
         let rows: Vec<ReceiptBody> = not_too_many(db::sql(select, values).fetch_rows(database).await?, DOCUMENTS_MAX)?;
         rows.iter()
             .map(|row| Ok(ShiftReceipt { is_closed: is_closed(&row.kind), receipt: read_of(&self.shift, &row.body)? }))
@@ -237,7 +242,7 @@ impl Report<DatabaseConnection> for FourWayReport {
 
 async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
     let closed = shifts(database, arguments, Condition::all().add(shift::Column::ClosedMs.is_not_null())).await?;
-    let mut stored = stored_sums(database, arguments).await?;
+    let mut stored = stored_sums(database, &closed).await?;
 
     let mut checked = Vec::new();
     for shift in closed {
@@ -256,14 +261,25 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
     Ok(table_of(&checked))
 }
 
+/// Returns the latest business day that a receipt of this closed shift can have.
+fn last_day(shift: &shift::Model) -> NaiveDate {
+    let wall_ms = shift.closed_ms.unwrap_or_default().saturating_add(shift.offset_s.saturating_mul(1_000));
+    let latest = DateTime::from_timestamp_millis(wall_ms.saturating_add(CLOCKS_DIFFER_MAX.num_milliseconds()));
+    Ord::max(latest.unwrap_or_default().date_naive(), shift.business_day)
+}
+
+/// `shifts` are sorted by their days.
 async fn stored_sums(
     database: &DatabaseConnection,
-    arguments: &ReportArguments,
+    shifts: &[shift::Model],
 ) -> Result<HashMap<StoredShiftKey, StoredSums>, ReportError> {
+    let Some((first, last)) = shifts.first().zip(shifts.iter().map(last_day).max()) else { return Ok(HashMap::new()) };
+    let stores = BTreeSet::from_iter(shifts.iter().map(|shift| shift.store.as_str()));
     let sums = "COUNT(*) AS receipts, CAST(SUM(CASE WHEN kind = 'sale' THEN total ELSE -total END) AS BIGINT) AS net";
     let mut select = Query::select();
     select.columns(["store", "till", "shift"]).expr(Expr::cust(sums)).from("receipt");
-    select.cond_where(within(arguments).add(Expr::cust("kind IN ('sale', 'return')")));
+    select.and_where(on_days(first.business_day, last)).and_where(Expr::col("store").is_in(stores));
+    select.and_where(Expr::cust("kind IN ('sale', 'return')"));
     // Grouping by day too makes sure that SQLite stays on the index of days.
     select.add_group_by([Expr::cust("business_day, store, till, shift")]);
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use chrono::{DateTime, FixedOffset, SubsecRound};
+use chrono::{DateTime, FixedOffset, NaiveDate, SubsecRound};
 use db::{QueryExt, SelectExt};
 use link::datasets::read::by_keys;
 use messages::codec::from_body;
@@ -67,11 +67,9 @@ pub(super) fn within(arguments: &ReportArguments) -> Condition {
     let day = || Expr::col("business_day");
     let mut condition = Condition::all();
     if let (Some(from), Some(to)) = (arguments.from, arguments.to)
-        && (to - from).num_days() < DAYS_LISTED_MAX
         && !arguments.is_whole_chain()
     {
-        // Keys begin with the day. Given a list of days, a database goes straight to the store's rows of each.
-        condition = condition.add(day().is_in(from.iter_days().take_while(|day| *day <= to)));
+        condition = condition.add(on_days(from, to));
     } else {
         condition = condition.add_option(arguments.from.map(|from| day().gte(from)));
         condition = condition.add_option(arguments.to.map(|to| day().lte(to)));
@@ -80,6 +78,16 @@ pub(super) fn within(arguments: &ReportArguments) -> Condition {
         .add_option(arguments.store.as_deref().map(|code| Expr::col("store").eq(code)))
         .add_option(arguments.allowed.only().map(|codes| Expr::col("store").is_in(codes)))
         .add(within_page(&arguments.part))
+}
+
+/// Keys begin with the day. Given a list of days, a database goes straight to a store's rows of each.
+pub(super) fn on_days(from: NaiveDate, to: NaiveDate) -> Expr {
+    let day = Expr::col("business_day");
+    if (to - from).num_days() < DAYS_LISTED_MAX {
+        day.is_in(from.iter_days().take_while(|day| *day <= to))
+    } else {
+        day.between(from, to)
+    }
 }
 
 /// The days themselves are narrowed by [`super::paging::narrow`], so that any index of days serves.

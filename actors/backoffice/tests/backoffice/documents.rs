@@ -69,6 +69,7 @@ async fn the_audit_by_kind() {
         approver: Some(OperatorNumber("1".to_owned())),
         amount: None,
         receipt: None,
+        business_day: None,
     };
     let opened = opening("S1", 1, 1, "2026-11-25T08:00:00+03:00");
     let mut allowed = noted(AuditKind::Approved, "2026-11-26T00:10:00+03:00", "discount");
@@ -199,6 +200,7 @@ async fn a_vat_rate_that_a_device_lacks_is_an_incident() {
         approver: None,
         amount: None,
         receipt: None,
+        business_day: None,
     }));
     // A till that restarts reports it again.
     shop.apply(&[shop.received("S1", &noted), shop.received("S1", &noted)]).await;

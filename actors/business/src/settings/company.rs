@@ -23,6 +23,8 @@ use web::texts::{Language, Localizer};
 use super::form::{FormError, FormState};
 use super::{BusinessSettings, OwnerPage, PageQuery, preview};
 use crate::checks::check_business;
+use crate::controls::FormControl;
+use crate::day_end;
 use crate::registering::zone::machine_zone;
 
 pub(crate) const PATH: &str = "/settings/business";
@@ -84,6 +86,7 @@ impl FormState {
         self.set("product", business.product.name());
         self.set("address", &business.address);
         self.set("tax_number", &business.tax_number);
+        self.set(day_end::FIELD, day_end::value(business.day_end_hour));
     }
 
     /// Whether the owner has chosen a country whose currency and zones the form does not show yet.
@@ -123,6 +126,7 @@ impl FormState {
             product: kind.ok_or_else(|| validation_error!("product", "bad-not-chosen"))?.product,
             address: self.value("address").to_owned(),
             tax_number: self.value("tax_number").to_owned(),
+            day_end_hour: day_end::read(self.value(day_end::FIELD))?,
             is_setup_pending: false,
         })
     }
@@ -159,6 +163,13 @@ impl FormState {
 
     pub(crate) fn language_options(&self) -> Vec<Choice> {
         Language::ALL.into_iter().map(|language| choice(language.code(), language.name())).collect()
+    }
+
+    /// Until an hour is chosen, the list also offers the rule of earlier releases.
+    pub(crate) fn day_end_control(&self) -> FormControl {
+        let unset = self.value(day_end::FIELD).is_empty().then(|| choice("", self.l10n.tr("day-end-unset")));
+        let control = self.required_text(day_end::FIELD, "field-day-end-hour").hint(self.l10n.tr("day-end-hint"));
+        FormControl { is_required: false, ..control.among(unset.into_iter().chain(day_end::choices())) }
     }
 
     /// Returns what the owner must know about the country's fiscal law before trading.
@@ -278,10 +289,12 @@ async fn confirm_zone(page: &OwnerPage, form: &mut FormState, zone: &Zone) -> Re
     Err(validation_error!("zone", "bad-zone-differs", stores = names.join(", ")).into())
 }
 
-/// Only set-up itself says whether it is finished.
+/// Only set-up itself says whether it is finished. A program that knows no end of the day leaves that as it is.
 async fn save_as_owner(page: &OwnerPage, business: Business) -> Result<(), FormError> {
-    let is_setup_pending = page.records.directory().business.as_ref().is_some_and(|stored| stored.is_setup_pending);
-    page.save_business(&page.principal, &Business { is_setup_pending, ..business }).await
+    let directory = page.records.directory();
+    let is_setup_pending = directory.business.as_ref().is_some_and(|stored| stored.is_setup_pending);
+    let day_end_hour = business.day_end_hour.or(directory.day_rule(None).end);
+    page.save_business(&page.principal, &Business { day_end_hour, is_setup_pending, ..business }).await
 }
 
 fn stored_json(settings: &BusinessSettings) -> JsonResult<Business> {

@@ -77,7 +77,9 @@ pub(super) async fn save(page: SetupPage, FormBody(sent): FormBody<FormData>) ->
 async fn publish(page: &SetupPage, form: &FormState, taxes: &TaxForm) -> Result<(), FormError> {
     let settings = &page.settings;
     let owner = &page.principal;
-    let business = Business { is_setup_pending: true, ..form.read_business()? };
+    let typed = form.read_business()?;
+    let business =
+        Business { is_setup_pending: true, day_end_hour: Some(Business::usual_day_end(typed.product)), ..typed };
     settings.check_business(&business).await?;
     let country_rules = form.country().map(defaults::tax_rules).unwrap_or_default();
     let rules = taxes.read(&country_rules)?;

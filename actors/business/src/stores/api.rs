@@ -2,6 +2,7 @@
 
 use actix_web::HttpRequest;
 use actix_web::web::{Path, Query};
+use domain::business_day::DayEnd;
 use domain::ids::TillAddress;
 use domain::zone::Zone;
 use messages::v1::business::{Directory, StoreRecord, TillDevices, TillRecord};
@@ -75,6 +76,8 @@ struct StoreFields {
     /// An IANA time zone, such as "Europe/London".
     zone: Option<Zone>,
     product: Option<Product>,
+    /// A business day ends at this hour.
+    day_end_hour: Option<DayEnd>,
     is_closed: bool,
 }
 
@@ -121,8 +124,21 @@ async fn put_store(
     let _editing = page.editing.lock().await;
     let known = subject.store(&page).map(|store| store.code);
     let code = known.or_else(|_| joining::new_store_code(&subject.store)).map_err(|error| refusal(&page, error))?;
-    let StoreFields { name, address, phone, tax_number, country, language, zone, product, is_closed } = fields;
-    let store = StoreRecord { code, name, address, phone, tax_number, country, language, zone, product, is_closed };
+    let StoreFields { name, address, phone, tax_number, country, language, zone, product, day_end_hour, is_closed } =
+        fields;
+    let store = StoreRecord {
+        code,
+        name,
+        address,
+        phone,
+        tax_number,
+        country,
+        language,
+        zone,
+        product,
+        day_end_hour,
+        is_closed,
+    };
     page.records.put_store(&page.principal.name, &store).await.map_err(|error| refusal(&page, error))?;
     Ok(JsonResponse::ok(&StoreWithTills { store: &store, tills: None }))
 }

@@ -1,9 +1,11 @@
-//! Adds stores to the search, and the first steps to a new business's checklist.
+//! Adds stores to the search, the first steps to a new business's checklist, and an open choice to the inbox.
 
 use std::rc::Rc;
 
-use web::components::{PageLink, Panel, PanelRow};
-use web::contributions::{ChecklistStep, Contribution, ContributionResult, PageTopic, SEARCH_HITS_MAX, SearchText};
+use web::components::{PageLink, Panel, PanelRow, StatusTone};
+use web::contributions::{
+    ChecklistStep, Contribution, ContributionResult, InboxEntry, PageTopic, SEARCH_HITS_MAX, SearchText,
+};
 use web::page::Page;
 use web::rights::ViewStores;
 
@@ -16,6 +18,7 @@ pub(super) async fn contribute(page: Page<(), StoresState>, topic: Rc<PageTopic>
         PageTopic::Home(_) if page.may(ManageBusiness) => {
             Contribution { steps: steps(&page), ..Contribution::default() }
         }
+        PageTopic::Inbox if page.may(ManageBusiness) => Contribution::of_inbox(Vec::from_iter(day_end_offer(&page))),
         _ => Contribution::default(),
     })
 }
@@ -32,6 +35,20 @@ fn matching_stores(page: &Page<(), StoresState>, text: &SearchText) -> Panel {
         ..PanelRow::default()
     });
     Panel { position: 40, title: page.tr("menu-group-stores"), rows: rows.collect(), ..Panel::default() }
+}
+
+/// A business from before days had an end of their own keeps the earlier rule until its owner chooses an hour.
+fn day_end_offer(page: &Page<(), StoresState>) -> Option<InboxEntry> {
+    let directory = page.site.directory();
+    let business = directory.business.as_ref().filter(|business| business.day_end_hour.is_none())?;
+    Some(InboxEntry {
+        tone: StatusTone::Info,
+        icon: "clock",
+        title: page.tr("day-end-offer"),
+        place: business.name.clone(),
+        advice: page.tr("day-end-offer-advice"),
+        action: Some(PageLink::new(page.tr("day-end-choose"), "/settings/business")),
+    })
 }
 
 fn steps(page: &Page<(), StoresState>) -> Vec<ChecklistStep> {

@@ -24,6 +24,7 @@ use super::board::{StoreBoard, StoreCard};
 use super::{ADD_TILL, FormDraft, FormRejection, LIST, STORE, StoreOrTill, StoresState};
 use super::{languages, non_empty, product_title, products, read_product, store_address};
 use crate::controls::FormControl;
+use crate::day_end;
 use crate::devices::OutcomeNotice;
 use crate::rights::ManageBusiness;
 use crate::settings::taxes;
@@ -66,9 +67,11 @@ pub(super) struct StoreRecordForm {
     language: String,
     zone: String,
     product: String,
+    day_end_hour: String,
 }
 
 fn values(store: &StoreRecord) -> FormData {
+    let day_end_hour = day_end::value(store.day_end_hour);
     let pairs = [
         ("name", store.name.as_str()),
         ("address", &store.address),
@@ -78,6 +81,7 @@ fn values(store: &StoreRecord) -> FormData {
         ("language", store.language.as_deref().unwrap_or_default()),
         ("zone", store.zone.as_ref().map_or("", Zone::name)),
         ("product", store.product.map_or("", |product| product.name())),
+        (day_end::FIELD, &day_end_hour),
     ];
     pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).into()
 }
@@ -94,6 +98,7 @@ pub(super) fn read(store: &StoreRecord, form: &StoreRecordForm) -> Result<StoreR
         language: non_empty(&form.language),
         zone: non_empty(&form.zone).map(zone).transpose()?,
         product: read_product(&form.product)?,
+        day_end_hour: day_end::read(&form.day_end_hour)?,
         ..store.clone()
     })
 }
@@ -124,6 +129,7 @@ pub(super) fn controls<R>(
     let country = business.and_then(|business| Country::with_code(&business.country));
     let language = business.and_then(|business| Language::with_code(&business.language));
     let zones = Zone::names().into_iter().map(|name| choice(&name, name.replace('_', " "))).collect();
+    let usual_end = directory.day_rule(None).end.map(day_end::label);
     let kinds = [choice("", l10n.tr("store-product-unchanged"))].into_iter().chain(products(l10n));
 
     vec![
@@ -134,6 +140,8 @@ pub(super) fn controls<R>(
         control("country", "store-country").among(or_inherited(country.map(country_name), countries)),
         control("language", "store-language").among(or_inherited(language.map(Language::name), languages().into())),
         control("zone", "store-zone").among(or_inherited(business.map(|business| business.zone.name()), zones)),
+        control(day_end::FIELD, "field-day-end-hour")
+            .among(or_inherited(usual_end.as_deref(), day_end::choices().collect())),
         control("product", "store-product").among(kinds).hint(l10n.tr("store-product-hint")),
     ]
 }

@@ -86,6 +86,8 @@ tender-exchange = exchange
 light-fiscal = fiscal
 light-server = server
 light-terminal = terminal
+light-shift = shift
+light-overdue = 24 h
 light-none = none
 unsent = { $n } unsent
 unsent-none = all sent
@@ -560,7 +562,7 @@ terminal-held-foot = R = ask again, S = by the slip
 terminal-do-park = F7 = park this receipt and go on selling for cash.
 expired-title = The shift is over 24 hours old
 expired-what = Close this shift and open a new one to go on selling.
-expired-cancel = First cancel the open receipt: F9, 9.
+expired-cancel = A sale moves to the new shift. Cancel any other receipt: F9, 9.
 expired-z = Z = close it without counting the drawer.
 expired-count = F9, 4 = count the drawer and close it.
 expired-foot = Z closes, F9 = menu

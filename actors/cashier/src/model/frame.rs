@@ -269,6 +269,13 @@ pub(super) fn lights(view: &TillView, texts: &ScreenTexts, now: DateTime<FixedOf
     if view.unsettled.is_some() {
         lights.push(LightModel { word: texts.tr("light-terminal"), works: Some(false), detail: "F7".to_owned() });
     }
+    if view.shift_overdue && !view.shift_expired {
+        lights.push(LightModel {
+            word: texts.tr("light-shift"),
+            works: Some(false),
+            detail: texts.tr("light-overdue"),
+        });
+    }
     lights
 }
 

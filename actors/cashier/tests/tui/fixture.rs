@@ -70,6 +70,7 @@ pub(crate) fn empty() -> TillView {
         place: Box::default(),
         shift: Some(118),
         shift_expired: false,
+        shift_overdue: false,
         sequence: 42_917,
         mode: TillMode::Selling,
         kind: ReceiptKind::Sale,

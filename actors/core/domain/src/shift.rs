@@ -4,13 +4,14 @@
 //! Invariants:
 //! - SH-1 Cash expected in the drawer = float + cash in − cash out + cash sales − cash returns, net of change.
 //! - SH-2 Sums by tender and sums by rate each add up to the turnover.
-//! - SH-3 A shift older than 24 hours can only be closed.
+//! - SH-3 On a fiscal device, a shift older than 24 hours can only be closed.
 
 use std::collections::BTreeMap;
 
 use chrono::{DateTime, FixedOffset, NaiveDate, TimeDelta};
 use serde::{Deserialize, Serialize};
 
+use crate::business_day::DayRule;
 use crate::ids::OperatorNumber;
 use crate::limits::AMOUNT_MAX;
 use crate::money::Money;
@@ -20,8 +21,10 @@ use crate::tax::TaxSummary;
 use crate::tender::TenderKind;
 use crate::vat::VatRate;
 
-/// A fiscal shift may not be longer.
+/// A fiscal shift may not be longer. Any other is overdue after it, and sells on.
 pub const SHIFT_MAX: TimeDelta = TimeDelta::hours(24);
+/// A till whose clock is further from its store's is wrong.
+pub const CLOCKS_DIFFER_MAX: TimeDelta = TimeDelta::minutes(10);
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BothWays {
@@ -117,6 +120,7 @@ impl UnsoldTakings {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Shift {
     pub number: u32,
+    /// It began on this day. Its later receipts may belong to later ones.
     pub business_day: NaiveDate,
     pub opened_at: DateTime<FixedOffset>,
     pub operator: OperatorNumber,
@@ -184,8 +188,21 @@ impl Shift {
         })
     }
 
-    pub fn is_expired(&self, now: DateTime<FixedOffset>) -> bool {
+    pub fn is_overdue(&self, now: DateTime<FixedOffset>) -> bool {
         now - self.opened_at > SHIFT_MAX
+    }
+
+    /// Returns the business day of a document that is made `now`. It is never before `day_so_far`, that of the last one.
+    ///
+    /// A till whose date was wrong when the shift opened keeps to the day that its store gave the shift.
+    pub fn day_at(&self, now: DateTime<FixedOffset>, rule: DayRule, day_so_far: NaiveDate) -> NaiveDate {
+        let opened = self.opened_at.naive_local();
+        let earliest = rule.day_of(opened - CLOCKS_DIFFER_MAX, Some(self.business_day));
+        let latest = rule.day_of(opened + CLOCKS_DIFFER_MAX, Some(self.business_day));
+        if !(earliest..=latest).contains(&self.business_day) {
+            return day_so_far;
+        }
+        rule.day_of(now.naive_local(), Some(day_so_far)).max(day_so_far)
     }
 
     /// The cash that the drawer should hold.

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicI32, AtomicI64, Ordering};
 
 use chrono::{DateTime, FixedOffset, Local, NaiveDate, NaiveDateTime, NaiveTime, Offset, TimeDelta, TimeZone, Utc};
+use domain::business_day::DayRule;
 use domain::ids::StoreId;
 use domain::validation::ValidationError;
 use domain::validation_error;
@@ -155,6 +156,16 @@ impl Clock {
             None => self.to_local(Utc::now()),
             Some(_) => self.local(self.now_ms()),
         }
+    }
+
+    /// Says how the days of its store end, as the records are now.
+    pub fn day_rule(&self) -> DayRule {
+        self.directory().day_rule(self.store.as_ref())
+    }
+
+    /// Returns the current business day.
+    pub fn today(&self) -> NaiveDate {
+        self.day_rule().day_of(self.now().naive_local(), None)
     }
 
     pub fn now_ms(&self) -> i64 {

@@ -4,12 +4,13 @@
 
 use std::ops::RangeInclusive;
 
-use chrono::{DateTime, FixedOffset, NaiveDate, TimeDelta};
+use chrono::{DateTime, FixedOffset, NaiveDate, NaiveTime, TimeDelta};
 use db::lookup::KeyedSelect;
 use db::{Executor, QueryExt};
+use domain::business_day::DayRule;
 use domain::ids::{OperatorNumber, StoreId, TillAddress};
 use domain::money::Money;
-use domain::shift::SHIFT_MAX;
+use domain::shift::{CLOCKS_DIFFER_MAX, SHIFT_MAX};
 use messages::codec::{BodyError, from_body};
 use messages::v1::document::{ShiftClosed, ShiftOpened, ShiftTotals};
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
@@ -91,27 +92,34 @@ pub async fn last_clocks(db: &dyn Executor) -> Result<Vec<ShiftClock>, DbErr> {
         .collect()
 }
 
-/// Returns the business day that a store had at the local time `at`: that of the shift which was open, or had closed
-/// in the two hours before, when people still cash up. Without such a shift it is the day of the calendar.
+/// Returns the business day that a store had at the local time `at`.
+///
+/// Without a chosen hour that depends on the shifts that were open then, or had closed within `cashing_up` before.
 pub async fn business_day_at(
     db: &dyn Executor,
-    store: &StoreId,
+    store: &str,
+    rule: DayRule,
     at: DateTime<FixedOffset>,
+    cashing_up: TimeDelta,
 ) -> Result<NaiveDate, DbErr> {
-    let closed_after = at - TimeDelta::hours(2);
-    let opened_after = at - SHIFT_MAX;
+    let wall = at.naive_local();
+    let eve = wall.date().pred_opt();
+    if rule.day_of(wall, eve) == rule.day_of(wall, None) {
+        return Ok(rule.day_of(wall, None));
+    }
+    // A till with a wrong clock may have opened a shift while it was cut off.
     let select = "SELECT business_day FROM shift WHERE store = $1 AND business_day BETWEEN $2 AND $3 \
         AND opened_ms BETWEEN $4 AND $5 AND (closed_ms IS NULL OR closed_ms > $6) ORDER BY opened_ms DESC LIMIT 1";
     let values = [
-        store.as_str().into(),
-        (opened_after - SHIFT_MAX).date_naive().into(),
-        at.date_naive().into(),
-        opened_after.timestamp_millis().into(),
-        at.timestamp_millis().into(),
-        closed_after.timestamp_millis().into(),
+        store.into(),
+        eve.into(),
+        wall.date().into(),
+        (at - SHIFT_MAX).timestamp_millis().into(),
+        (at + CLOCKS_DIFFER_MAX).timestamp_millis().into(),
+        (at - cashing_up).timestamp_millis().into(),
     ];
-    let of_shift: Option<NaiveDate> = db::sql(select, values).fetch_value(db).await?;
-    Ok(of_shift.unwrap_or(at.date_naive()))
+    let open_day: Option<NaiveDate> = db::sql(select, values).fetch_value(db).await?;
+    Ok(rule.day_of(wall, open_day))
 }
 
 #[derive(FromQueryResult)]
@@ -175,7 +183,7 @@ pub async fn bounds(
     Ok(PeriodBounds { shift_before, shift_after, first_receipt: receipts.low, last_receipt: receipts.high })
 }
 
-/// The numbers of the first and the last receipt of a shift.
+/// The numbers of the first and the last receipt of a shift on one business day.
 #[derive(Clone, Debug)]
 pub struct ShiftReceipts {
     pub till: TillAddress,
@@ -184,7 +192,7 @@ pub struct ShiftReceipts {
     pub last: i64,
 }
 
-/// Lists the shifts of these days that have receipts, by day, till and number.
+/// Lists the shifts that have receipts on these days, by day, till and number.
 pub async fn with_receipts(db: &dyn Executor, days: &RangeInclusive<NaiveDate>) -> Result<Vec<ShiftReceipts>, DbErr> {
     #[derive(FromQueryResult)]
     struct ShiftRow {
@@ -195,11 +203,13 @@ pub async fn with_receipts(db: &dyn Executor, days: &RangeInclusive<NaiveDate>) 
         high: i64,
     }
 
-    let select = "SELECT s.business_day, s.store, s.till, MIN(r.sequence + 0) AS low, MAX(r.sequence + 0) AS high \
-        FROM shift s JOIN receipt r \
-        ON r.store = s.store AND r.till = s.till AND r.shift = s.shift AND r.business_day = s.business_day \
-        WHERE s.business_day BETWEEN $1 AND $2 GROUP BY s.business_day, s.store, s.till, s.shift ORDER BY 1, 2, 3, 4";
-    let rows = db::sql(select, [(*days.start()).into(), (*days.end()).into()]).fetch_rows(db).await?;
+    let select = "SELECT r.business_day, s.store, s.till, MIN(r.sequence + 0) AS low, MAX(r.sequence + 0) AS high \
+        FROM shift s CROSS JOIN receipt r WHERE r.store = s.store AND r.till = s.till AND r.shift = s.shift \
+        AND s.business_day <= $2 AND (s.business_day >= $1 OR s.closed_ms IS NULL OR s.closed_ms >= $3) \
+        AND r.business_day BETWEEN $1 AND $2 GROUP BY r.business_day, s.store, s.till, s.shift ORDER BY 1, 2, 3, 4";
+    // An earlier shift may have run into the first day, which begins at most a day before it does in UTC.
+    let begins_ms = days.start().and_time(NaiveTime::MIN).and_utc().timestamp_millis() - SHIFT_MAX.num_milliseconds();
+    let rows = db::sql(select, [(*days.start()).into(), (*days.end()).into(), begins_ms.into()]).fetch_rows(db).await?;
     let shift = |ShiftRow { business_day, store, till, low, high }| {
         Ok(ShiftReceipts { till: till_address(&store, till)?, business_day, first: low, last: high })
     };

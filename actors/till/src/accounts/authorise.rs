@@ -174,7 +174,7 @@ async fn send_request(till_state: &TillState, request: &AccountAsked, pin: Optio
         amount: request.amount,
         up_to: request.up_to,
         operator: till_state.signed_on().ok()?.number.clone(),
-        business_day: till_state.shift().ok()?.business_day,
+        business_day: till_state.business_day().ok()?,
         timeout_s: 0,
         once: request.wallet == Wallet::Gift && till_state.section::<Loyalty>().gift.remainder_to_breakage,
     };

@@ -71,7 +71,7 @@ impl<'a> CardLookup<'a> {
     }
 
     async fn after_loads(&self, number: &str, amounts: &[Money]) -> Result<Option<GiftCard>, TillError> {
-        let day = self.till_state.shift()?.business_day;
+        let day = self.till_state.business_day()?;
         let mut card = self.card(number).await?;
         let rules = &self.till_state.section::<Loyalty>().gift;
         for &amount in amounts {
@@ -159,7 +159,7 @@ pub(super) fn close_payments(till_state: &TillState, movements: &mut Vec<Account
 
 /// Money that is refunded to an expired card gets a new term, or the customer would lose both goods and money.
 pub(super) fn renew_refunds(till_state: &TillState, movements: &mut [AccountMovement]) {
-    let Ok(day) = till_state.shift().map(|shift| shift.business_day) else { return };
+    let Ok(day) = till_state.business_day() else { return };
     for movement in movements {
         if movement.kind != MovementKind::PutBack || movement.wallet != Wallet::Gift {
             continue;

@@ -148,7 +148,7 @@ impl TillAccounts {
             return None;
         }
         let identified = self.fetch_balances(till_state, sale.customer.clone()?).await?;
-        if sale.business_day >= till_state.shift().ok()?.business_day {
+        if sale.business_day >= till_state.business_day().ok()? {
             return None;
         }
         match identified {

@@ -39,7 +39,7 @@ pub(crate) async fn check_cashier_limits_of(
     }
     check_loads(till_state, receipt).await?;
 
-    let day = till_state.shift()?.business_day;
+    let day = till_state.business_day()?;
     let loyalty = till_state.section::<Loyalty>();
     let mut so_far = till_state.status().credited_on(day, operator);
     let mut reached = None;

@@ -172,7 +172,7 @@ impl TillAccounts {
     /// answered.
     fn points_after(&self, till_state: &TillState, movements: &[AccountMovement]) -> Option<Money> {
         let asset = self.redemption_programme(till_state)?.asset;
-        let day = till_state.shift().ok()?.business_day;
+        let day = till_state.business_day().ok()?;
         let before = self.known_wallet(till_state, Wallet::Points, Some(asset))?;
         let exchanged = self.exchanged(till_state);
         let own =
@@ -210,9 +210,8 @@ fn earnings(till_state: &TillState, receipt: &OpenReceipt) -> Vec<Earning> {
     if receipt.opening().kind == ReceiptKind::Return || receipt.customer().is_none() {
         return Vec::new();
     }
-    let Ok(shift) = till_state.shift() else { return Vec::new() };
+    let Ok(day) = till_state.business_day() else { return Vec::new() };
     let known = receipt.known_customer().cloned().unwrap_or_default();
-    let day = shift.business_day;
     let at = till_state.now().time();
     let goods: Vec<LoyaltyLine> = receipt.live_lines().map(loyalty_line).collect();
 

@@ -75,7 +75,7 @@ pub(crate) fn points_settlement(
 
 /// Points that are not active yet cannot have been spent, and another customer's points do not affect this refund.
 fn may_be_spent(till_state: &TillState, taken: &AccountMovement) -> bool {
-    let day = till_state.shift().ok().map(|shift| shift.business_day);
+    let day = till_state.business_day().ok();
     let active = |lot: &Lot| day.is_none_or(|day| lot.is_active(day));
     !taken.number.is_empty() && (taken.lots.is_empty() || taken.lots.iter().any(active))
 }

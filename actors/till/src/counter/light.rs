@@ -25,7 +25,7 @@ impl Devices {
     pub(crate) async fn check_fiscal(&mut self, till_state: &TillState) -> bool {
         let since = self.silent.as_ref().map_or_else(|| till_state.now(), |silent| silent.since);
         let state = self.fiscal.state().await;
-        let was_expired = self.is_shift_expired(till_state);
+        let was_expired = self.has_reported_expiry(till_state);
         let is_expired = state.as_ref().map_or(was_expired, |state| state.shift_expired);
         self.expired_shift = till_state.status().shift.as_ref().filter(|_| is_expired).map(|shift| shift.number);
         let error = state.err();
@@ -39,6 +39,10 @@ impl Devices {
 
     /// A device whose clock is ahead of the till's would refuse a receipt after the customer has paid.
     pub(crate) fn is_shift_expired(&self, till_state: &TillState) -> bool {
+        till_state.is_shift_expired() || self.has_reported_expiry(till_state)
+    }
+
+    fn has_reported_expiry(&self, till_state: &TillState) -> bool {
         till_state.status().shift.as_ref().is_some_and(|shift| Some(shift.number) == self.expired_shift)
     }
 

@@ -21,7 +21,7 @@ impl Devices {
             return;
         }
         // After a settlement a terminal could no longer tell what became of a parked payment.
-        let mut is_settled = till_state.status().unsettled.is_none();
+        let mut is_settled = till_state.status().parked_payment().is_none();
         if is_settled {
             for kind in [TenderKind::Card, TenderKind::Qr] {
                 is_settled &= self.settle_terminal(till_state, kind).await;

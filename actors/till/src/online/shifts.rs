@@ -1,7 +1,6 @@
 //! The shifts that a till opens for online receipts while no cashier has one. Nobody is signed on in them.
 //!
-//! Such a shift belongs to its calendar day. A store gives a new shift the day of those that are open, so one that took
-//! over the evening's day would pass it on to the morning, and the day would never end.
+//! Such a shift ends with its business day, because nobody else would close it.
 
 use chrono::TimeDelta;
 use domain::ids::OperatorNumber;
@@ -34,7 +33,7 @@ impl Till {
     pub(super) fn is_online_shift_over(&self) -> bool {
         let Some(shift) = self.online_shift() else { return false };
         let now = self.till_state.now();
-        let is_old = now.date_naive() > shift.business_day || now - shift.opened_at > SHIFT_MAX - SHIFT_MARGIN;
+        let is_old = self.till_state.today() > shift.business_day || now - shift.opened_at > SHIFT_MAX - SHIFT_MARGIN;
         let is_wanted_by_cashier = self.till_state.status().operator.is_some();
         is_old || is_wanted_by_cashier || self.devices.is_shift_expired(&self.till_state)
     }
@@ -67,7 +66,8 @@ impl Till {
         let operator = SignedOn::online();
         let returns_only = !licensing.may_sell_unattended(till_state).await;
         close_stray_shift(till_state, devices, &operator).await?;
-        let operation = FiscalOperation::OpenShift { operator, float: Money::ZERO, business_day: None, returns_only };
+        let business_day = Some(till_state.today());
+        let operation = FiscalOperation::OpenShift { operator, float: Money::ZERO, business_day, returns_only };
         Box::pin(begin_operation(till_state, devices, operation)).await.map(drop)
     }
 

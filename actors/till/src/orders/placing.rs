@@ -122,7 +122,7 @@ fn placement(till_state: &TillState, sale: &OpenReceipt, order: &CustomerOrder) 
     draft.decide(&ReceiptInput::ForOrder(Box::new(task))).map_err(refused)?;
     draft.decide(&ReceiptInput::Park { at, name: name.clone() }).map_err(refused)?;
 
-    let parked = wire::receipt(&till_state.settings, till_state.shift()?.business_day, &draft.receipt, at, None);
+    let parked = wire::receipt(&till_state.settings, till_state.business_day_at(at)?, &draft.receipt, at, None);
     let taken_up = ParkedRecalled {
         store: parked.store.clone(),
         till: parked.till,

@@ -44,6 +44,10 @@ pub enum JournalRecord {
     ClockTrusted {
         at: DateTime<FixedOffset>,
     },
+    /// The receipt that closes next is the shift's first on this later business day.
+    DayBegan {
+        day: NaiveDate,
+    },
     /// The store has confirmed the release of this account operation.
     ReleaseHeard {
         operation: Uuid,
@@ -78,7 +82,7 @@ pub enum JournalRecord {
     /// This receipt is to follow the open one.
     Linked(Box<LinkedReceipt>),
     Unlinked,
-    /// The open sale is about to be parked with its terminal request.
+    /// The open sale is about to be parked as it is, with its terminal request if it has one.
     PaymentParked(Box<UnsettledWork>),
     BuyerNamed(Buyer),
     /// The open receipt is a correction receipt.
@@ -170,7 +174,7 @@ pub enum FiscalOperation {
     OpenShift {
         operator: SignedOn,
         float: Money,
-        /// According to the store. `None`: the date of the till's clock.
+        /// Earlier releases leave it out if the store did not answer; it is then the date of the till's clock.
         #[serde(default)]
         business_day: Option<NaiveDate>,
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]

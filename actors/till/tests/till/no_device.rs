@@ -3,6 +3,8 @@
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use chrono::TimeDelta;
+use domain::business_day::DayEnd;
 use domain::country::Country;
 use domain::ids::{ItemCode, StoreId, TillAddress, TillId};
 use domain::reason::ReasonKind;
@@ -43,6 +45,7 @@ async fn set_up(counter: &Counter, country: &str) {
         product: Product::default(),
         address: String::new(),
         tax_number: "123 4567 89".to_owned(),
+        day_end_hour: Some(DayEnd::AFTER_CLOSING),
         is_setup_pending: false,
     };
     let code = StoreId::new("S1").expect("a code");
@@ -90,6 +93,28 @@ fn why_not(printout: Option<Printout>) -> ReasonKind {
         Some(Printout::NotPrinted(reason)) => reason.kind,
         other => panic!("it should not be printed: {other:?}"),
     }
+}
+
+#[test]
+fn a_shift_sells_on_for_days_and_each_receipt_has_the_day_of_its_own_time() {
+    let shop = shop();
+    shop.run(async |counter| {
+        set_up(counter, "IE").await;
+        counter.open_shift("0.00").await;
+        let first = shop.clock.now().date_naive();
+        let mut days = Vec::new();
+        for (days_later, time) in [(1, "03:59:00"), (1, "04:00:00"), (3, "12:00:00")] {
+            let wall = (first + TimeDelta::days(days_later)).and_time(time.parse().expect("a time"));
+            shop.clock.set(shop.clock.instant_from(wall));
+            days.push((counter.sale(&[("1", "CAKE")], "11.90").await.business_day - first).num_days());
+        }
+        assert_eq!(days, [0, 1, 3]);
+
+        let view = counter.view().await;
+        assert!(view.shift_overdue && !view.shift_expired);
+        let totals = counter.give(TillCommand::CloseShift { counted: None }).await.totals.expect("totals");
+        assert_eq!((totals.business_day, totals.sales), (first, money("35.70")));
+    });
 }
 
 #[test]

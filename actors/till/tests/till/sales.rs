@@ -230,6 +230,27 @@ fn a_shift_of_more_than_a_day_only_closes() {
 }
 
 #[test]
+fn a_part_paid_sale_waits_for_the_shift_after_an_expired_one_even_through_a_restart() {
+    let shop = TillRig::new();
+    shop.run(async |counter| {
+        counter.open_shift("0.00").await;
+        counter.sell("2", "MILK").await;
+        counter.give(pay(TenderKind::Card, "100.00")).await;
+        assert_eq!(counter.refused(close_shift("0.00")).await, "receipt_open");
+        shop.later(TimeDelta::hours(24) + TimeDelta::minutes(1));
+        let totals = counter.give(close_shift("0.00")).await.totals.expect("totals");
+        assert_eq!((totals.sales_count, totals.cancelled_count), (0, 0));
+    });
+    shop.run(async |counter| {
+        counter.open_shift("0.00").await;
+        let sale = counter.give(pay(TenderKind::Cash, "79.80")).await.receipt.expect("it closes");
+        assert_eq!((sale.shift, sale.total, sale.tenders.len()), (2, money("179.80"), 2));
+        assert_eq!(counter.view().await.parked, 0);
+    });
+    assert_eq!((shop.card.charges().len(), shop.fiscal_receipts().len()), (1, 1));
+}
+
+#[test]
 fn only_people_with_their_pin_sign_on() {
     let mut shop = TillRig::new();
     shop.settings.unknown_operators = till::UnknownOperators::Refuse;

@@ -132,7 +132,7 @@ impl Waiter {
         let _turn = self.at_till.lock().await;
         // The demonstration keeps its data, so it may find a receipt or a shift of another day.
         self.ask_till(TillCommand::Cancel).await;
-        if self.till.views.borrow().shift_expired {
+        if self.till.views.borrow().shift_overdue {
             self.ask_till(TillCommand::CloseShift { counted: None }).await;
         }
         if self.till.show.ask(till::ShowTill).await.ok()?.shift.is_none() {

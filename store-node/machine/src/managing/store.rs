@@ -102,7 +102,7 @@ impl LocalStore {
             return Ok(cached.figures.clone());
         }
 
-        let day = self.clock.now().date_naive();
+        let day = self.clock.today();
         let counts_today = self.counts(day).await?;
         let counts_week_ago = self.counts(day - Days::new(7)).await?;
         let mut figures = Vec::new();

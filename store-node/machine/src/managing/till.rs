@@ -57,7 +57,7 @@ fn facts(view: &TillView) -> TillFacts {
         mode: view.mode,
         cashier: view.operator.clone(),
         shift: view.shift,
-        is_shift_expired: view.shift_expired,
+        is_shift_expired: view.shift_overdue,
         receipt: has_open_receipt.then_some((view.sequence, view.lines.len(), view.total)),
         device_fault: (!view.fiscal.works).then(|| reason.map(ToString::to_string).unwrap_or_default()),
         has_fiscal_device: reason.is_none_or(|reason| reason.kind != ReasonKind::NoneHere),

@@ -55,7 +55,7 @@ impl HomePeriod {
     pub(super) fn arguments(self, page: &HomePage, stores: StoreScope) -> ReportArguments {
         let chain = page.now.borrow().clone();
         let trading = chain.stores.iter().filter(|store| stores.has(&store.code) && !store.tills.is_empty());
-        let today = trading.map(|store| store.day).max().unwrap_or_else(|| page.clock.now().date_naive());
+        let today = trading.map(|store| store.day).max().unwrap_or_else(|| page.clock.today());
         let store = if let [only] = stores.0.as_slice() { Some(only.to_string()) } else { None };
         ReportArguments { store, allowed: stores, may_lag: true, ..self.days(today) }
     }

@@ -94,7 +94,11 @@ impl SalesSummary {
             let points = hour_points(&now, &SalesByKey::new(), hour);
             return SalesSummary { subtitle, total, points, ..SalesSummary::default() };
         }
-        let finished = |sales: &SalesByKey| sales.range(..hour_key(hour)).map(|(_, sold)| *sold).sum();
+        // The hours before the day's end are its last.
+        let day_ends = trading().filter_map(|store| page.clock.of_store(&store.code).day_rule().end);
+        let first_hour = day_ends.map(|end| end.time().hour()).max().unwrap_or(0).min(hour);
+        let finished =
+            |sales: &SalesByKey| sales.range(hour_key(first_hour)..hour_key(hour)).map(|(_, sold)| *sold).sum();
         SalesSummary {
             subtitle: l10n.tr_with("home-today-compared", [("days", days.into()), ("time", hour_label(hour).into())]),
             total,

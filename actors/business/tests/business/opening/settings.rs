@@ -86,10 +86,18 @@ fn the_owner_changes_every_answer_later_but_not_the_currency_of_past_sales() {
         let page = owner.post("/settings/business", &business("IE", "GBP", "Europe/Dublin")).await.expect_err("two");
         assert!(page.contains("does not trade in GBP"));
 
+        let day_end = async || json_at(&owner, "/api/v1/business").await["day_end_hour"].clone();
+        assert_eq!(day_end().await, 0, "a shop begins with midnight");
+        let ending_at = |hour| [vec![("day_end_hour", hour)], business("IE", "EUR", "Europe/Dublin")].concat();
+        let page = owner.post("/settings/business", &ending_at("12")).await.expect_err("that is noon");
+        assert!(page.contains("is not an hour from 0 to 11"));
+        owner.post("/settings/business", &ending_at("4")).await.expect("saved");
+
         let renamed = [vec![("name", "Mill Grocer")], business("IE", "EUR", "Europe/Dublin")].concat();
         owner.post("/settings/business", &renamed).await.expect("saved");
         let is_renamed = async || (!owner.page("/business/stores").await.contains("Corner Grocer")).then_some(());
         until("its only store follows", is_renamed).await;
+        assert_eq!(day_end().await, 4, "a form without the field leaves it");
 
         owner.post("/settings/taxes", &taxes("23 %")).await.expect("saved");
         let page = owner.post("/settings/taxes", &taxes("23")[..5]).await.expect_err("bread has that class");

@@ -112,6 +112,9 @@ fn lights(source: &PageSource<'_>, model: &ViewModel) -> Vec<HealthLight> {
     if view.unsettled.is_some() {
         lights.push(light("card", texts.tr("tap-unsettled"), "bad"));
     }
+    if view.shift_overdue && !view.shift_expired {
+        lights.push(light("alert", texts.tr("tap-overdue"), "warn"));
+    }
     if let Some(percent) = view.disk_percent {
         lights.push(light("alert", capitalised(&texts.tr_with("disk", [("percent", percent.into())])), "bad"));
     }

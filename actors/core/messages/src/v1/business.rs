@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use domain::business_day::{DayEnd, DayRule};
 use domain::country::{Country, Currency, LocalFormats};
 use domain::ids::{StoreId, TillAddress, TillId};
 use domain::zone::Zone;
@@ -46,6 +47,10 @@ pub struct Business {
     #[serde(default)]
     #[schemars(length(max = NUMBER_CHARS_MAX))]
     pub tax_number: String,
+    /// A business day ends at this hour. A PUT without it leaves it as it is.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "DayEnd")]
+    pub day_end_hour: Option<DayEnd>,
     /// The owner has begun the first run in the browser, and has not come to its end.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(skip)]
@@ -55,6 +60,15 @@ pub struct Business {
 impl Business {
     /// The dataset keeps the business under this key.
     pub const KEY: &str = "business";
+
+    /// A new business of this kind begins with this end of its day.
+    pub fn usual_day_end(product: Product) -> DayEnd {
+        match product {
+            Product::Store => DayEnd::MIDNIGHT,
+            Product::Service => DayEnd::AFTER_CLOSING,
+            Product::Show => DayEnd::AFTER_LATE_SHOWS,
+        }
+    }
 }
 
 /// A store. A field that it leaves unset is taken from the [`Business`].
@@ -77,6 +91,9 @@ pub struct StoreRecord {
     pub zone: Option<Zone>,
     #[serde(default)]
     pub product: Option<Product>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "DayEnd")]
+    pub day_end_hour: Option<DayEnd>,
     /// A closed store is in reports, but in no list of choices and no alarm.
     #[serde(default)]
     pub is_closed: bool,
@@ -95,6 +112,7 @@ impl StoreRecord {
             language: None,
             zone: None,
             product: None,
+            day_end_hour: None,
             is_closed: false,
         }
     }
@@ -295,6 +313,12 @@ impl Directory {
     pub fn currency(&self) -> Option<&'static Currency> {
         let business = self.business.as_ref()?;
         Country::with_code(&business.country)?.currency(&business.currency)
+    }
+
+    /// Returns how the days of this store end, or those of the business if it is `None`.
+    pub fn day_rule(&self, store: Option<&StoreId>) -> DayRule {
+        let of_store = store.and_then(|code| self.stores.get(code)?.day_end_hour);
+        DayRule { end: of_store.or_else(|| self.business.as_ref()?.day_end_hour) }
     }
 
     /// Returns the store's own record, completed from that of the business.

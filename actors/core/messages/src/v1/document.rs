@@ -155,6 +155,9 @@ pub struct AuditNoted {
     /// The receipt that was open.
     #[serde(default)]
     pub receipt: Option<ReceiptId>,
+    /// It is set if that is not the day on which the shift began.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub business_day: Option<NaiveDate>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -25,8 +25,11 @@ pub struct TillView {
     /// Name of the operator who is signed on.
     pub operator: Option<String>,
     pub shift: Option<u32>,
-    /// The shift is over 24 hours old, so only closing is allowed.
+    /// The fiscal device allows only closing, because the shift is over 24 hours old.
     pub shift_expired: bool,
+    /// The shift is over 24 hours old. A till without a fiscal device sells on.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub shift_overdue: bool,
     /// The number of the open receipt, or of the next one.
     pub sequence: u64,
     pub mode: TillMode,

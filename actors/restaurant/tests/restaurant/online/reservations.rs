@@ -115,6 +115,7 @@ fn a_table_is_held_for_real_minutes_when_summer_time_ends_or_begins() {
             product: Product::Service,
             address: String::new(),
             tax_number: String::new(),
+            day_end_hour: None,
             is_setup_pending: false,
         };
         let office = cafe.chain.hq().unwrap();

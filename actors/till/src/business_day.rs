@@ -1,0 +1,37 @@
+//! Says which business day it is at the till, and whether its shift has lasted too long.
+
+use chrono::{DateTime, FixedOffset, NaiveDate};
+use domain::business_day::DayRule;
+use messages::v1::till::TillError;
+
+use crate::till_state::TillState;
+
+impl TillState {
+    fn day_rule(&self) -> DayRule {
+        self.catalogue.watch_directory().borrow().day_rule(Some(&self.settings.store))
+    }
+
+    /// Returns the business day of a shift that is opened now, by what the till knows alone.
+    pub(crate) fn today(&self) -> NaiveDate {
+        self.day_rule().day_of(self.now().naive_local(), None)
+    }
+
+    /// Returns the business day of a document that is made now in the open shift.
+    pub(crate) fn business_day(&self) -> Result<NaiveDate, TillError> {
+        self.business_day_at(self.now())
+    }
+
+    pub(crate) fn business_day_at(&self, at: DateTime<FixedOffset>) -> Result<NaiveDate, TillError> {
+        let shift = self.shift()?;
+        Ok(shift.day_at(self.store_time(at), self.day_rule(), self.status().day_so_far(shift)))
+    }
+
+    pub(crate) fn is_shift_overdue(&self) -> bool {
+        self.shift().is_ok_and(|shift| shift.is_overdue(self.now()))
+    }
+
+    /// SH-3: only a fiscal device stops an overdue shift.
+    pub(crate) fn is_shift_expired(&self) -> bool {
+        self.is_fiscal() && self.is_shift_overdue()
+    }
+}
