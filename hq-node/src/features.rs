@@ -292,7 +292,8 @@ fn accounts_root(context: &mut NodeContext, deps: &HqDeps) -> anyhow::Result<()>
     tree.child(if deps.settings.database.is_some() { outlasting_failover(book) } else { book });
 
     let handle = deps.accounts.clone();
-    tree.child(ChildSpec::of("accounts/ticks", "root_ticks", move || RootTicks::new(handle.clone())));
+    let clock = context.clock.clone();
+    tree.child(ChildSpec::of("accounts/ticks", "root_ticks", move || RootTicks::new(handle.clone(), clock.clone())));
     if let Some(port) = context.sections.get::<AccountsPort>() {
         let port = port.open().with_context(|| format!("the accounts port {} cannot be opened", port.listen))?;
         let server = PortServer { port, handle: deps.accounts.clone() };

@@ -4,6 +4,7 @@
 //! | path | what it is | when it fails |
 //! | --- | --- | --- |
 //! | `http/server` | pages, interfaces, operations, and what the stores' links go through | restarted at the same address |
+//! | `clock/memory` | stores the last trusted time | restarted; a later start may have to be confirmed |
 //! | `database/disk` | warns when the disk is nearly full | restarted |
 //! | `database/writes` | raises an alarm when nothing can be stored | restarted |
 //! | `database/months` | on PostgreSQL: creates table partitions for coming months | restarted; it works well ahead |

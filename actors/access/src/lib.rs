@@ -81,7 +81,7 @@ pub fn register_at_store(context: &mut NodeContext, upstream: ActorRef<Question>
 fn prune_changes(context: &mut NodeContext) {
     let database = context.database.clone();
     let clock = context.clock.clone();
-    let prune = async move || db::changes::prune(&database.writer, clock.now_ms() - LOG_RETENTION_MS).await;
+    let prune = async move || db::changes::prune(&database.writer, clock.trusted().ms() - LOG_RETENTION_MS).await;
     context.tree.group("access", Strategy::OneForOne).child(PeriodicTask::spec(
         "access/prune",
         PRUNE_INTERVAL,

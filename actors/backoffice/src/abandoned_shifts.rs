@@ -73,7 +73,7 @@ fn why_abandoned(unclosed: &UnclosedShift, directory: &Directory, clock: &Clock)
         return Some("its till was revoked");
     }
     // A script moves its clock by days while its shifts stay open.
-    if clock.is_system() && clock.now_ms() - unclosed.opened_ms > OPEN_MAX_MS {
+    if clock.is_system() && clock.trusted().ms() - unclosed.opened_ms > OPEN_MAX_MS {
         return Some("four days have passed");
     }
     None

@@ -7,7 +7,7 @@ use chrono::{Months, NaiveDate};
 use db::QueryExt;
 use db::database::Database;
 use migrations::trade::receipt::{Column, Entity};
-use runtime::clock::Clock;
+use runtime::clock::{Clock, TrustedTime};
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect};
@@ -22,7 +22,7 @@ const RECEIPTS_AT_ONCE: u64 = 2_000;
 
 /// A child that deletes receipts older than `period`.
 pub fn retention(database: Database, clock: Clock, period: Months) -> ChildSpec<PeriodicTask> {
-    let purge = async move || purge_oldest_day(&database, clock.now().date_naive() - period).await;
+    let purge = async move || purge_oldest_day(&database, clock.trusted(), period).await;
     PeriodicTask::spec("database/retention", PURGE_INTERVAL, PURGE_INTERVAL, purge)
 }
 
@@ -32,8 +32,9 @@ struct OldReceipt {
     business_day: NaiveDate,
 }
 
-/// Delete the oldest business day of each till, if it is before `before`. Return how many receipts it had.
-pub async fn purge_oldest_day(database: &Database, before: NaiveDate) -> Result<u64, DbErr> {
+/// Delete the oldest business day of each till, if it is older than `period`. Return how many receipts it had.
+pub async fn purge_oldest_day(database: &Database, now: TrustedTime, period: Months) -> Result<u64, DbErr> {
+    let before = now.local().date_naive() - period;
     let mut deleted = 0;
     for till in tills::states(&database.reader).await? {
         let oldest: Vec<OldReceipt> = Entity::find()

@@ -5,6 +5,7 @@
 
 use std::time::Duration;
 
+use runtime::clock::{Clock, TrustedTime};
 use anyhow::{Context, anyhow};
 use data_encoding::BASE64;
 use db::database::Database;
@@ -229,10 +230,11 @@ impl OwnTrail {
     }
 
     pub(crate) fn pruning(self) -> ChildSpec<PeriodicTask> {
-        PeriodicTask::spec("backups/prune", PRUNE_INTERVAL, PRUNE_INTERVAL, async move || self.prune().await)
+        let prune = async move || self.prune(Clock::system().trusted()).await;
+        PeriodicTask::spec("backups/prune", PRUNE_INTERVAL, PRUNE_INTERVAL, prune)
     }
 
-    async fn prune(&self) -> Result<(), DbErr> {
+    async fn prune(&self, now: TrustedTime) -> Result<(), DbErr> {
         let newest_old = "(SELECT MAX(number) FROM trail_batch WHERE owner = '' AND kept_ms < $1)";
         let statements = [
             format!("UPDATE trail_head SET pruned_to = {newest_old} WHERE pruned_to < {newest_old}"),
@@ -245,7 +247,7 @@ impl OwnTrail {
                  (SELECT id FROM trail_action WHERE kept_ms < $1 AND is_sealed LIMIT {PRUNED_MAX})"
             ),
         ];
-        let oldest_ms = now_ms() - RETENTION_MS;
+        let oldest_ms = now.ms() - RETENTION_MS;
         for statement in statements {
             db::sql(statement, [oldest_ms.into()]).execute(&self.database.writer).await?;
         }

@@ -95,6 +95,11 @@ impl BackupMachine {
         BackupMachine::new(data, vec![NodeData::head_office(Path::new(""), location)])
     }
 
+    /// Returns the folder of its first node.
+    pub fn main_folder(&self) -> PathBuf {
+        self.data.join(self.nodes.first().map_or(Path::new(""), NodeData::folder))
+    }
+
     pub(crate) fn name(&self) -> &str {
         self.nodes.first().map_or("", |node| &node.name)
     }

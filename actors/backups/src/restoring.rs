@@ -5,6 +5,7 @@ mod salvage;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use runtime::clock::CLOCK_FILE;
 use anyhow::{Context, bail, ensure};
 use db::SelectExt;
 use db::database::Location;
@@ -62,6 +63,10 @@ pub(crate) async fn restore(
                 fs::remove_dir_all(&staged_folder)?;
             }
             stage(&till_folder, &copying::files_except(&till_folder, is_held_by_process)?, &staged_folder)?;
+        }
+        // The machine knows a later time than the backup does.
+        for clock in machine.nodes.iter().map(|node| node.folder().join(CLOCK_FILE)) {
+            copy_privately(&machine.data.join(&clock), &staging.join(&clock))?;
         }
         write_notices(machine, &copy, &staging, backup.at_ms).await
     };

@@ -124,7 +124,7 @@ pub fn register(
         }));
 
         tree.child(PeriodicTask::spec("dispatch/prune", PRUNE_INTERVAL, PRUNE_INTERVAL, async move || {
-            outbox.prune().await
+            outbox.prune(Clock::system().trusted()).await
         }));
     }
     Ok(Some(pages::pages(saved)))

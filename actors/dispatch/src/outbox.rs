@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
+use runtime::clock::{ClockGuard, TrustedTime};
 use db::database::Database;
 use db::partitions::PartitionShare;
 use db::{QueryExt, RawSql, SelectExt};
@@ -372,8 +373,10 @@ impl DeliveryQueue {
     }
 
     /// Ids begin with their time, so the oldest are found without an index of their own.
-    pub(crate) async fn prune(&self) -> Result<(), DbErr> {
-        let first_kept = format!("{:012x}", now_ms() - RETENTION_MS);
+    pub(crate) async fn prune(&self, now: TrustedTime) -> Result<(), DbErr> {
+        // An id has the machine's time even while that is lost.
+        let oldest_ms = now.ms().min(ClockGuard::machine_ms()) - RETENTION_MS;
+        let first_kept = format!("{:012x}", oldest_ms.max(0));
         for table in ["delivery", "webhook_pack"] {
             let old = format!("SELECT id FROM {table} WHERE id < $1 ORDER BY id LIMIT {PRUNED_ROWS_MAX}");
             let delete = db::sql(format!("DELETE FROM {table} WHERE id IN ({old})"), [first_kept.as_str().into()]);

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use runtime::clock::ClockGuard;
 use actix_web::http::StatusCode;
 use chrono::{DateTime, Datelike, Days, FixedOffset, NaiveDate, Weekday};
 use db::changes::{self, LoggedChange};
@@ -260,7 +261,11 @@ impl SavedReports {
     }
 
     pub(crate) async fn make_due(&self) -> Result<(), DbErr> {
-        let now_ms = self.clock.now().timestamp_millis();
+        // A report that was made during a leap would be about the wrong days, and due again only after them.
+        if ClockGuard::is_in_doubt() == Some(true) {
+            return Ok(());
+        }
+        let now_ms = self.clock.trusted().ms();
         let due = saved_report::Entity::find()
             .filter(saved_report::Column::DueMs.lte(now_ms))
             .order_by_asc(saved_report::Column::DueMs)

@@ -2,6 +2,7 @@
 
 use std::sync::{Arc, OnceLock};
 
+use runtime::clock::ClockGuard;
 use domain::ability::Capability;
 use domain::word::word_of;
 use link::requests::SOFTWARE;
@@ -87,6 +88,10 @@ impl NodeAgent {
                 let actor_order = name.parse().map_err(OrderRejection::failed)?;
                 let result = node.order_by(path, actor_order, &order.who, &order.why).await;
                 result.map(|()| Vec::new()).map_err(OrderRejection::failed)
+            }
+            (NodeAction::ConfirmClock { at_ms }, _) => {
+                let confirmed = ClockGuard::confirm(*at_ms);
+                confirmed.map(|()| Vec::new()).map_err(|error| OrderRejection::new("other_time", error))
             }
             (NodeAction::PutAwayLetters, _) => {
                 node.dead_letters().put_away();

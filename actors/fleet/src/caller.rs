@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
+use runtime::clock::ClockGuard;
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use link::requests::{self, Question, RequestError};
@@ -125,7 +126,8 @@ async fn keep_calling(origin: &ReportOrigin, upstream: &ActorRef<Question>) -> R
         let mut call = NodeReportRequest {
             outcomes: Vec::from_iter(outcome),
             hold_ms,
-            clock_ms: Some(now_ms()),
+            clock_ms: Some(ClockGuard::machine_ms()),
+            is_clock_in_doubt: ClockGuard::is_in_doubt(),
             ..NodeReportRequest::default()
         };
         received.retain(|order| order.at.elapsed() < orders::LIFETIME * 2);

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use runtime::clock::TrustedTime;
 use db::database::Database;
 use db::{Executor, QueryExt};
 use migrations::fleet::{alarm_silence, node_event, node_order, node_report};
@@ -122,9 +123,9 @@ pub(crate) async fn search(database: &Database, query: EventFilter<'_>) -> Resul
     read(&database.reader, &clauses, filter.values).await
 }
 
-pub(crate) async fn prune(database: &Database) -> Result<(), DbErr> {
+pub(crate) async fn prune(database: &Database, now: TrustedTime) -> Result<(), DbErr> {
     let writer = &database.writer;
-    let oldest_ms = now_ms() - RETENTION.as_millis() as i64;
+    let oldest_ms = now.ms() - RETENTION.as_millis() as i64;
     node_event::Entity::delete_many().filter(node_event::Column::AtMs.lt(oldest_ms)).execute(writer).await?;
     node_report::Entity::delete_many().filter(node_report::Column::HeardMs.lt(oldest_ms)).execute(writer).await?;
     alarm_silence::Entity::delete_many().filter(alarm_silence::Column::UntilMs.lt(oldest_ms)).execute(writer).await?;

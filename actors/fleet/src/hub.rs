@@ -5,6 +5,7 @@ use std::ops::Deref;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
+use uuid::Uuid;
 use db::database::Database;
 use link::apply::{Peer, PeerRole};
 use link::notifier::Notifier;
@@ -12,13 +13,13 @@ use link::requests::{RequestRefusal, Responder};
 use messages::codec::to_body;
 use program::directory::DirectoryCache;
 use program::feature::{DownlinksHandle, NodeContext};
-use runtime::clock::Clock;
+use runtime::clock::{Clock, ClockGuard};
 use runtime::disk::Disk;
 use tokio::sync::watch;
 
 use crate::agent::NodeAgent;
 use crate::view::{FleetNow, ReceivedReport};
-use crate::wire::{NodeOrder, NodeReport, NodeReportRequest, NodeReportRpc, store_of};
+use crate::wire::{NodeAction, NodeOrder, NodeReport, NodeReportRequest, NodeReportRpc, store_of};
 use crate::{FleetPorts, events, now_ms, orders};
 
 const HOLD_MAX: Duration = Duration::from_secs(10);
@@ -93,14 +94,33 @@ impl Fleet {
         }
     }
 
-    fn compare_clock(&self, node: &str, clock_ms: i64) {
-        let minutes = clock_ms.saturating_sub(now_ms()).saturating_add(30_000).div_euclid(60_000);
+    /// If two clocks agree and one of them is trusted, so is the other. Returns the order that tells the caller so.
+    fn compare_clock(&self, node: &str, clock_ms: i64, is_theirs_in_doubt: Option<bool>) -> Option<NodeOrder> {
+        let own_ms = ClockGuard::machine_ms();
+        let minutes = clock_ms.saturating_sub(own_ms).saturating_add(30_000).div_euclid(60_000);
         let ahead = (minutes.abs() > CLOCKS_DIFFER_MINUTES_MAX).then_some(minutes);
         if let Some(latest) = self.latest_reports().get_mut(node)
             && latest.report.clock_ahead_minutes != ahead
         {
             Arc::make_mut(&mut latest.report).clock_ahead_minutes = ahead;
         }
+
+        let is_own_in_doubt = ClockGuard::is_in_doubt()?;
+        if ahead.is_some() || is_theirs_in_doubt? == is_own_in_doubt {
+            return None;
+        }
+        if is_own_in_doubt {
+            ClockGuard::confirm(clock_ms).ok()?;
+            self.agent.node.get()?.events().note("clock_trusted", "", node, "");
+            return None;
+        }
+        Some(NodeOrder {
+            id: Uuid::now_v7(),
+            node: node.to_owned(),
+            act: NodeAction::ConfirmClock { at_ms: own_ms },
+            who: self.ports.name.clone(),
+            why: String::new(),
+        })
     }
 
     /// The latest view of all nodes.
@@ -117,9 +137,8 @@ impl Responder<NodeReportRpc> for Fleet {
                 self.receive_report(report, now_ms().saturating_sub(age_ms.max(0)));
             }
         }
-        if let Some(clock_ms) = call.clock_ms {
-            self.compare_clock(&from.name, clock_ms);
-        }
+        let confirmation =
+            call.clock_ms.and_then(|clock_ms| self.compare_clock(&from.name, clock_ms, call.is_clock_in_doubt));
 
         let new_events = call.events.into_iter().filter(|event| is_below(&event.node)).collect();
         events::save(&self.database.writer, new_events, self.ports.event_forwarding())
@@ -131,6 +150,9 @@ impl Responder<NodeReportRpc> for Fleet {
             }
         }
 
+        if let Some(confirmation) = confirmation {
+            return Ok(vec![confirmation]);
+        }
         let is_new = |order: &NodeOrder| is_below(&order.node) && !call.received.contains(&order.id);
         let mut pending = self.pending.subscribe();
         let hold = Duration::from_millis(call.hold_ms).min(HOLD_MAX);

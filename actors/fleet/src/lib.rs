@@ -55,7 +55,7 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     comes_back: &[],
     jumps: &[],
     loses: &["alarm-settings"],
-    own_routes: &["/nodes", "/alarms/limits"],
+    own_routes: &["/nodes", "/alarms/limits", "/clock", "/api/v1/clock"],
 };
 
 static TEXTS: LazyLock<Texts> = web::locales!("fleet.ftl");
@@ -126,7 +126,7 @@ pub fn register(context: &mut NodeContext, fleet: &Fleet, links: &DownlinksHandl
 
     let database = context.database.clone();
     tree.child(PeriodicTask::spec("fleet/prune", PRUNE_INTERVAL / 6, PRUNE_INTERVAL, async move || {
-        events::prune(&database).await
+        events::prune(&database, Clock::system().trusted()).await
     }));
     Ok(Some(pages::pages(fleet.clone())))
 }

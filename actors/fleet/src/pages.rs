@@ -3,6 +3,7 @@
 mod actors;
 mod alarms;
 mod api;
+mod clock;
 mod events;
 mod inbox;
 mod journal;
@@ -44,6 +45,7 @@ const TRACE: &str = "/nodes/trace";
 const SALES: &str = "/nodes/sales";
 const ALARMS: &str = "/alarms";
 const LIMITS: &str = "/alarms/limits";
+const CLOCK: &str = "/clock";
 const EVENTS: &str = "/events";
 const LIVE: &str = "/live/nodes";
 const BAD_STATES: [&str; 4] = ["failed", "stuck", "stopped", "paused"];
@@ -96,6 +98,14 @@ fn routes() -> Vec<GuardedRoute> {
         get(ACTORS, Some(OperateNode), |route| route.to(actors::page)),
         post(ACTORS, Some(OperateNode), |route| route.to(actors::submit)),
         post(LIMITS, Some(OperateNode), |route| route.to(alarms::set_limits)),
+        get(CLOCK, Some(OperateNode), |route| route.to(clock::page)),
+        post(CLOCK, Some(OperateNode), |route| route.to(clock::submit)),
+        web::routes::api::post(
+            "/api/v1/clock",
+            Some(OperateNode),
+            clock::confirm_by_api,
+            "Confirm the time to the nodes whose clocks have leapt.",
+        ),
     ];
     for_stores.into_iter().chain(api::routes()).map(GuardedRoute::for_stores).chain(of_chain).collect()
 }

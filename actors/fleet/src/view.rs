@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use runtime::clock::describe_difference;
 use domain::ability::Capability;
 use link::downlinks::PeerStatus;
 use messages::v1::business::Directory;
@@ -56,7 +57,9 @@ pub enum FaultKind {
     StorageFailed,
     DocumentsParked,
     RestoreUnreviewed,
+    ClockDoubted,
     ClockWrong,
+    ClockLeapt,
     OldPrices,
     ServerSilent,
     TillSilent,
@@ -91,7 +94,9 @@ impl FaultKind {
             | FaultKind::DiskFull
             | FaultKind::StorageFailed
             | FaultKind::RestoreUnreviewed
+            | FaultKind::ClockDoubted
             | FaultKind::ClockWrong
+            | FaultKind::ClockLeapt
             | FaultKind::BackupFailed
             | FaultKind::PasswordGuessing
             | FaultKind::CertificateExpiring
@@ -350,14 +355,6 @@ fn last_contact_ms(draft: &NodeDraft<'_>) -> Option<i64> {
     reported_ms.max(delivered_ms).filter(|at_ms| *at_ms > 0)
 }
 
-fn clock_difference(minutes: i64) -> String {
-    match minutes.unsigned_abs() {
-        0..120 => format!("{minutes:+} min"),
-        120..2_880 => format!("{:+} h", minutes / 60),
-        _ => format!("{:+} d", minutes / 1_440),
-    }
-}
-
 /// Returns the most urgent fault first.
 fn find_faults(node: &NodeNow, draft: &NodeDraft<'_>, served: Option<&Versions>) -> Vec<NodeFault> {
     let mut faults = Vec::new();
@@ -452,7 +449,7 @@ fn add_reported_faults(report: &NodeReport, faults: &mut Vec<NodeFault>) {
         add(FaultKind::DiskFull, format!("{percent} %"));
     }
     if let Some(minutes) = report.clock_ahead_minutes {
-        add(FaultKind::ClockWrong, clock_difference(minutes));
+        add(FaultKind::ClockWrong, describe_difference(minutes.saturating_mul(60_000)));
     }
     for (name, detail) in &report.concerns {
         // A node of a later version may have kinds that this one does not know.

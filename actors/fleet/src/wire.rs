@@ -199,6 +199,10 @@ pub enum NodeAction {
         language: Language,
         days: [NaiveDate; 2],
     },
+    /// A node whose clock has leapt trusts it again, if it shows this time. It counts milliseconds since 1970.
+    ConfirmClock {
+        at_ms: i64,
+    },
     /// An action of a later version is read as this.
     #[serde(other)]
     Unknown,
@@ -221,6 +225,7 @@ impl NodeAction {
             NodeAction::StoreKeys(_) => ("device_keys_changed", String::new()),
             NodeAction::PairScreen { role } => ("screen_code_made", role.name().to_owned()),
             NodeAction::RevokeScreen { id } => ("screen_revoked", id.clone()),
+            NodeAction::ConfirmClock { .. } => ("clock_trusted", String::new()),
             NodeAction::Lock => ("till_locked", String::new()),
             NodeAction::CloseShift { shift } => ("shift_closed_remotely", shift.to_string()),
             _ => return None,
@@ -313,4 +318,6 @@ pub(crate) struct NodeReportRequest {
     pub(crate) hold_ms: u64,
     /// The time of the calling machine.
     pub(crate) clock_ms: Option<i64>,
+    /// That clock has leapt, and nobody has agreed yet. A node that does not watch its clock leaves this out.
+    pub(crate) is_clock_in_doubt: Option<bool>,
 }

@@ -1,6 +1,6 @@
 //! The four signed documents: the vendor's licence, the head office's allotment, a store's lease and release.
 //!
-//! Times are milliseconds since 1970, by the signer's [`crate::time::TrustedTime`].
+//! Times are milliseconds since 1970, by the signer's [`crate::time::LicenceTime`].
 
 use std::collections::{BTreeMap, BTreeSet};
 

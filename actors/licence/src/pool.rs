@@ -13,7 +13,7 @@ use crate::grace::{self, GraceStage, LicenceFault};
 use crate::keys::{SecretKey, vendor_keys};
 use crate::reason::LicenceReason;
 use crate::signed::Signed;
-use crate::time::{DAY_MS, HOUR_MS, SKEW_MS, TrustedTime, start_ms};
+use crate::time::{DAY_MS, HOUR_MS, SKEW_MS, LicenceTime, start_ms};
 
 pub use recount::RECOUNT_MS;
 pub use share::{PoolTotals, SeatUsage, StoreShare};
@@ -47,7 +47,7 @@ pub struct SeatPool {
     #[serde(skip)]
     terms: Option<Licence>,
     removed_ms: Option<i64>,
-    time: TrustedTime,
+    time: LicenceTime,
     checkpoint: Checkpoint,
     totals: PoolTotals,
     modules: modules::Modules,
@@ -62,7 +62,7 @@ impl SeatPool {
             licence: None,
             terms: None,
             removed_ms: None,
-            time: TrustedTime::default(),
+            time: LicenceTime::default(),
             checkpoint: Checkpoint::default(),
             totals: PoolTotals::default(),
             modules: modules::Modules::default(),

@@ -103,14 +103,14 @@ impl Registry {
     }
 
     pub async fn install(&self, licence: &Signed<Licence>) -> RegistryResult<SeatPool> {
-        let pool = self.change_pool(|pool| Ok(pool.install(licence, self.clock.now_ms())?)).await?;
+        let pool = self.change_pool(|pool| Ok(pool.install(licence, self.clock.trusted().ms())?)).await?;
         self.write_trail(TrailAction::new(AREA, "added", licensee(&pool)).redone_by(Redo::step(REDO, licence))).await?;
         Ok(pool)
     }
 
     /// After a restore, a store may have brought this licence back already, or a newer one.
     pub(crate) async fn install_again(&self, licence: &Signed<Licence>) -> Result<RedoOutcome, DbErr> {
-        match self.change_pool(|pool| Ok(pool.install(licence, self.clock.now_ms())?)).await {
+        match self.change_pool(|pool| Ok(pool.install(licence, self.clock.trusted().ms())?)).await {
             Ok(_) | Err(RegistryError::Refused(PoolError::Licence(LicenceReason::Older))) => Ok(RedoOutcome::Done),
             Err(RegistryError::Refused(_)) => Ok(RedoOutcome::Lost),
             Err(RegistryError::Database(error)) => Err(error),
@@ -162,7 +162,7 @@ impl Registry {
         rule: impl Fn(&mut SeatPool, &mut Option<StoreShare>) -> Result<T, PoolError>,
     ) -> RegistryResult<T> {
         let reader = &self.database.reader;
-        let clock_ms = self.clock.now_ms();
+        let clock_ms = self.clock.trusted().ms();
         let saved = state::load::<SeatPool>(reader, POOL).await?.filter(|pool| !pool.is_stale(clock_ms));
         if let Some(mut pool) = saved.map(SeatPool::verified) {
             pool.tick(clock_ms);
@@ -197,7 +197,7 @@ impl Registry {
         let initial = SeatPool::new(SecretKey::generate());
         state::lock(transaction, POOL, &initial).await?;
         let mut pool = state::load(transaction, POOL).await?.map_or(initial, SeatPool::verified);
-        pool.tick(self.clock.now_ms());
+        pool.tick(self.clock.trusted().ms());
         Ok(pool)
     }
 }

@@ -22,7 +22,7 @@ pub fn start_ms(day: NaiveDate) -> i64 {
 
 /// Each node stores its own.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TrustedTime {
+pub struct LicenceTime {
     now_ms: i64,
     /// The last reading of the node's clock.
     clock_ms: i64,
@@ -30,7 +30,7 @@ pub struct TrustedTime {
     peak_ms: i64,
 }
 
-impl TrustedTime {
+impl LicenceTime {
     pub fn now_ms(&self) -> i64 {
         self.now_ms
     }

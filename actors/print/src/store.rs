@@ -1,5 +1,6 @@
 //! The queue on disk. Jobs stay after their end, so that a ticket which is delivered again is recognised.
 
+use runtime::clock::TrustedTime;
 use db::database::Database;
 use db::{QueryExt, SelectExt};
 use messages::codec::{from_body, to_body};
@@ -101,10 +102,10 @@ impl QueueStore {
         forget.execute(&self.database.writer).await.map(drop)
     }
 
-    pub(crate) async fn forget_old(&self, now_ms: i64) -> Result<(), DbErr> {
+    pub(crate) async fn forget_old(&self, now: TrustedTime) -> Result<(), DbErr> {
         let forget = job::Entity::delete_many()
             .filter(job::Column::IsOpen.eq(false))
-            .filter(job::Column::AtMs.lt(now_ms - RETENTION_MS));
+            .filter(job::Column::AtMs.lt(now.ms() - RETENTION_MS));
         forget.execute(&self.database.writer).await.map(drop)
     }
 }

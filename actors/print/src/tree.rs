@@ -79,7 +79,7 @@ fn register_children(
     let spooler = tree.child(ChildSpec::new("print/spooler", "spooler", move || Spooler::open(ports.clone())));
     if place == QueueLocation::Server {
         let clock = clock.clone();
-        let forget = async move || store.forget_old(clock.now_ms()).await;
+        let forget = async move || store.forget_old(clock.trusted()).await;
         tree.child(PeriodicTask::spec("print/retention", FORGET_INTERVAL, FORGET_INTERVAL, forget));
     }
 

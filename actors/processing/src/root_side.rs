@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use runtime::clock::Clock;
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
 use link::requests::{LinkRequest, RequestError, RequestHandler, RequestRefusal, RequestRouter, Responder};
@@ -172,12 +173,13 @@ pub struct RootState {
 /// The supervised timer of the root.
 pub struct RootTicks {
     handle: LedgerHandle<Root>,
+    clock: Clock,
     state: watch::Sender<RootState>,
 }
 
 impl RootTicks {
-    pub fn new(handle: LedgerHandle<Root>) -> RootTicks {
-        RootTicks { handle, state: watch::Sender::default() }
+    pub fn new(handle: LedgerHandle<Root>, clock: Clock) -> RootTicks {
+        RootTicks { handle, clock, state: watch::Sender::default() }
     }
 }
 
@@ -186,14 +188,16 @@ impl Actor for RootTicks {
 
     async fn started(&mut self, scope: &Scope<RootTicks>) -> Result<(), StartError> {
         let handle = self.handle.clone();
+        let clock = self.clock.clone();
         let state = self.state.clone();
         scope.spawn(async move {
             let mut ticks = tokio::time::interval(TICK);
             ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
             loop {
                 ticks.tick().await;
+                let trusted = clock.trusted();
                 // In steps, so that requests can run in between.
-                while let Ok(true) = handle.ask(Vec::new(), |root, now| root.tick(now)).await {}
+                while let Ok(true) = handle.ask(Vec::new(), move |root, now| root.tick(now, trusted)).await {}
                 let snapshot = handle.ask(Vec::new(), |root, _| RootState {
                     epoch: root.epoch(),
                     recovering: root.is_recovering(),

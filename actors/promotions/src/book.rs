@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
+use runtime::clock::TrustedTime;
 use chrono::{Datelike, NaiveDateTime, TimeDelta, Timelike};
 use db::database::Database;
 use db::{Executor, QueryExt, changes, counters};
@@ -195,7 +196,7 @@ impl PromotionBook {
 
         if state == PublishState::Published {
             self.check_not_over(&record)?;
-            record.publish(&transaction, self.now()).await?;
+            record.publish(&transaction, self.now(), self.clock.trusted()).await?;
         }
         let action = if state == PublishState::Draft { "saved" } else { domain::word::word_of(&state) };
         self.write(&transaction, who, action, before.as_ref(), &record, state).await?;
@@ -267,7 +268,7 @@ impl PromotionBook {
         let mut record = before.clone();
         record.set_until(old_end.map_or(new_end, |old_end| old_end.min(new_end)));
         let ending = if is_at_once { RecordEnding::AtOnce } else { RecordEnding::Scheduled };
-        record.end(&transaction, ending, self.now()).await?;
+        record.end(&transaction, ending, self.clock.trusted()).await?;
 
         let state = if is_at_once { PublishState::Stopped } else { PublishState::Published };
         self.write(&transaction, who, "ended", Some(&before), &record, state).await?;
@@ -304,9 +305,10 @@ impl PromotionBook {
     }
 
     /// Takes the promotions that ended long ago off the tills.
-    pub(crate) async fn retire(&self) -> Result<(), DbErr> {
+    pub(crate) async fn retire(&self, now: TrustedTime) -> Result<(), DbErr> {
+        let oldest_end = now.local().naive_local() - KEPT_AT_TILLS;
         let reader = &self.database.reader;
-        let old = BTreeSet::from_iter(storage::promotions_ended_before(reader, self.now() - KEPT_AT_TILLS).await?);
+        let old = BTreeSet::from_iter(storage::promotions_ended_before(reader, oldest_end).await?);
         let ids = catalogue::rules(reader).await?.promotions.into_iter().map(|promotion| promotion.id);
         let keys: Vec<String> = ids.filter(|id| old.contains(&i64::from(*id))).map(|id| id.to_string()).collect();
 

@@ -68,12 +68,13 @@ pub fn register(context: &mut NodeContext, published: Notifier) -> Registration 
     recovery::take_part(context, &book);
 
     let task_book = book.clone();
+    let clock = context.clock.clone();
     context.tree.group("promotions", Strategy::OneForOne);
     context.tree.child(PeriodicTask::spec(
         "promotions/retire",
         RETIRE_INTERVAL / 24,
         RETIRE_INTERVAL,
-        async move || task_book.retire().await,
+        async move || task_book.retire(clock.trusted()).await,
     ));
     Ok(Some(pages::pages(book)))
 }

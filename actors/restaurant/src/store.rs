@@ -3,6 +3,7 @@
 use std::fmt::Display;
 use std::sync::Arc;
 
+use runtime::clock::TrustedTime;
 use db::bulk::{self, UpsertSpec};
 use db::database::Database;
 use db::writes::Writes;
@@ -227,10 +228,10 @@ impl OrderStore {
     }
 
     /// The last command stays, so that sequence numbers never begin again.
-    pub(crate) async fn forget_old(&self, now_ms: i64) -> Result<(), DbErr> {
+    pub(crate) async fn forget_old(&self, now: TrustedTime) -> Result<(), DbErr> {
         let commands = "DELETE FROM command WHERE at_ms < $1 AND sequence IS NOT (SELECT MAX(sequence) FROM command)";
         for text in [commands, "DELETE FROM ended_online_order WHERE at_ms < $1"] {
-            db::sql(text, [(now_ms - COMMAND_RETENTION_MS).into()]).execute(&self.database.writer).await?;
+            db::sql(text, [(now.ms() - COMMAND_RETENTION_MS).into()]).execute(&self.database.writer).await?;
         }
         Ok(())
     }

@@ -109,7 +109,7 @@ pub fn register(
     };
     tree.child(crate::online::sync::spec(handle.clone(), store.clone()));
     tree.child(PeriodicTask::spec("restaurant/retention", FORGET_INTERVAL, FORGET_INTERVAL, async move || {
-        store.forget_old(clock.now_ms()).await
+        store.forget_old(clock.trusted()).await
     }));
 
     let redo_target = server.reference();

@@ -62,7 +62,7 @@ impl Stock {
 }
 
 async fn earlier_subject(change: &StockTransaction, request: &RequestKey) -> Result<Option<i64>, StockError> {
-    let oldest_ms = (change.now - KEYS_KEPT).timestamp_millis();
+    let oldest_ms = (change.clock.trusted().local() - KEYS_KEPT).timestamp_millis();
     db::sql("DELETE FROM stock_request WHERE at_ms < $1", values![oldest_ms]).execute(&change.transaction).await?;
     let select = db::sql("SELECT fingerprint, subject FROM stock_request WHERE key = $1", values![&request.key]);
     match select.fetch_row::<EarlierRequest>(&change.transaction).await? {

@@ -82,8 +82,10 @@ pub fn register(context: &mut NodeContext, database: Database) -> Result<TicketS
     );
 
     let handle = venue.clone();
+    let expiry_clock = clock.clone();
     tree.child(PeriodicTask::spec("tickets/expiry", TICK_INTERVAL, TICK_INTERVAL, async move || {
-        let tick = handle.run(|venue, now| {
+        let now = expiry_clock.trusted();
+        let tick = handle.run(move |venue, _| {
             venue.tick(now);
             Ok(())
         });

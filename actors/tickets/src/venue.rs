@@ -28,6 +28,7 @@ mod sync;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use runtime::clock::TrustedTime;
 use chrono::TimeDelta;
 use db::RawSql;
 use db::trail::TrailAction;
@@ -389,7 +390,8 @@ impl Venue {
     }
 
     /// Ends what has run out. To be called every second or so.
-    pub fn tick(&mut self, now: VenueTime) {
+    pub fn tick(&mut self, now: TrustedTime) {
+        let now = now.local();
         self.expire_claims(now);
         if self.swept.is_some_and(|swept| (now - swept).abs() < SWEEP_INTERVAL) {
             return;

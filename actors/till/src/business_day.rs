@@ -23,7 +23,11 @@ impl TillState {
 
     pub(crate) fn business_day_at(&self, at: DateTime<FixedOffset>) -> Result<NaiveDate, TillError> {
         let shift = self.shift()?;
-        Ok(shift.day_at(self.store_time(at), self.day_rule(), self.status().day_so_far(shift)))
+        let day_so_far = self.status().day_so_far(shift);
+        if self.clock.disowns(self.clock.start_of(day_so_far).timestamp_millis()) {
+            return Ok(self.day_rule().day_of(self.store_time(at).naive_local(), None));
+        }
+        Ok(shift.day_at(self.store_time(at), self.day_rule(), day_so_far))
     }
 
     pub(crate) fn is_shift_overdue(&self) -> bool {

@@ -4,10 +4,10 @@
 
 use std::time::Duration;
 
-use chrono::{DateTime, Months, TimeDelta, Utc};
+use chrono::{Months, TimeDelta};
 use db::database::Database;
 use db::writes::Writes;
-use runtime::clock::Clock;
+use runtime::clock::{Clock, TrustedTime};
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
 use sea_orm::DbErr;
@@ -24,12 +24,14 @@ const RECEIPTS_AT_ONCE: i64 = 500;
 
 /// Makes a child that deletes journal entries and receipts older than `period`.
 pub fn retention(database: Database, clock: Clock, period: Months) -> ChildSpec<PeriodicTask> {
-    let purge = async move || let_go(&database, clock.now().to_utc() - period).await;
+    let purge = async move || let_go(&database, clock.trusted(), period).await;
     PeriodicTask::spec("database/retention", PURGE_INTERVAL, PURGE_INTERVAL, purge)
 }
 
-/// Delete the oldest records before `before`. The last entry and receipt always stay: numbering continues from them.
-pub async fn let_go(database: &Database, before: DateTime<Utc>) -> Result<(), DbErr> {
+/// Delete the oldest records that are older than `period`. The last entry and receipt always stay: numbering continues
+/// from them.
+pub async fn let_go(database: &Database, now: TrustedTime, period: Months) -> Result<(), DbErr> {
+    let before = now.local() - period;
     let transaction = database.begin().await?;
     let Some(oldest_ms) = store::first_at_ms(&transaction).await? else { return Ok(()) };
     let before_ms = before.timestamp_millis().min(oldest_ms.saturating_add(SPAN_AT_ONCE.num_milliseconds()));

@@ -58,15 +58,13 @@ pub(crate) async fn open_shift(
     }
     require_store_not_older(till_state).await?;
 
-    let mut trusted = TillChanges::default();
-    if let Err(wrong) = till_state.require_right_clock() {
-        // A clock that was fast for a while must not stop the shop for good: somebody who may resolve conflicts can
-        // vouch for the current time.
-        if !permissions.allow(RightRequest::Right(TillRight::ResolveConflict)) {
-            return Err(wrong);
-        }
-        trusted = TillChanges::of(vec![JournalRecord::ClockTrusted { at: till_state.now() }]);
+    // A clock that was fast for a while must not stop the shop for good: somebody who may resolve conflicts can vouch
+    // for the current time.
+    if !permissions.allow(RightRequest::Right(TillRight::ResolveConflict)) {
+        till_state.require_right_clock()?;
     }
+    let vouching = till_state.entry_ahead_of_clock().map(|_| JournalRecord::ClockTrusted { at: till_state.now() });
+    let trusted = TillChanges::of(Vec::from_iter(vouching));
     if !answers.is_clock_accepted
         && let Some(question) = clock_prompt(till_state).await
     {

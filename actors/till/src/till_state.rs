@@ -133,9 +133,9 @@ impl TillState {
         self.persisted.receipt_from
     }
 
-    /// Returns the latest time in the journal.
+    /// Returns the latest time in the journal, unless that came from a wrong clock.
     pub(crate) fn latest_ms(&self) -> Option<i64> {
-        self.persisted.latest_ms
+        self.persisted.latest_ms.filter(|latest_ms| !self.clock.disowns(*latest_ms))
     }
 
     pub(crate) fn commits(&self) -> u64 {
@@ -256,15 +256,15 @@ impl TillState {
         }
     }
 
-    /// Refuses if the clock is behind the journal, so that no document gets a wrong time.
+    /// A fiscal device's documents must be in the order of time, so its till refuses if the clock is behind the journal.
     pub(crate) fn require_right_clock(&self) -> Result<(), TillError> {
-        let Some(last) = self.entry_ahead_of_clock() else { return Ok(()) };
+        let Some(last) = self.entry_ahead_of_clock().filter(|_| self.is_fiscal()) else { return Ok(()) };
         Err(refused(SaleError::ClockSetBack { now: to_the_minute(self.now()), last: to_the_minute(last) }))
     }
 
     /// Returns the time of the journal's latest entry, if the clock is well behind it.
     pub(crate) fn entry_ahead_of_clock(&self) -> Option<DateTime<FixedOffset>> {
-        let last = self.persisted.latest_ms.filter(|last| self.now().timestamp_millis() + CLOCK_BACK_MAX_MS < *last);
+        let last = self.latest_ms().filter(|last| self.now().timestamp_millis() + CLOCK_BACK_MAX_MS < *last);
         last.map(|last| self.clock.local(last))
     }
 
@@ -375,7 +375,8 @@ impl TillState {
             .map(|record| head.append(at.timestamp_millis(), record.kind(), to_body(record)))
             .collect();
         let (mut next, opened) = self.state_after(head, &entries, &changes.records);
-        if changes.records.iter().any(|record| matches!(record, JournalRecord::ClockTrusted { .. })) {
+        let is_vouched_for = changes.records.iter().any(|record| matches!(record, JournalRecord::ClockTrusted { .. }));
+        if is_vouched_for || self.latest_ms().is_none() {
             next.latest_ms = None;
         }
         // Entries written while the clock is behind must not lower the latest time.

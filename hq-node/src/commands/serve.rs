@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use runtime::clock::ClockGuard;
 use access::sign_in::FIRST_NAME;
 use anyhow::Context;
 use backups::machine::BackupMachine;
@@ -35,6 +36,7 @@ pub(super) async fn run(command: ServeArgs) -> anyhow::Result<()> {
 
     // The lock is needed even if the database is elsewhere: imports are kept in the folder.
     let _lock = NodeLock::take(&settings.data.join(DATABASE_FILE))?;
+    ClockGuard::install(&settings.data);
     let node = HqNode::start(settings).await?;
     println!("The head office is at {}", node.pages_url());
     if let Some(password) = node.first_password() {

@@ -11,7 +11,7 @@ use domain::ids::StoreId;
 use migrations::{PrintMigrator, ServerMigrator};
 use print::remote::{self, BODY_BYTES_MAX};
 use print::tree::QueueLocation;
-use runtime::clock::Clock;
+use runtime::clock::{Clock, ClockGuard};
 use runtime::node::{Node, Tree};
 use web::authentication::{ApiToken, Authenticator};
 use web::ops::{self, OpsState, OpsToken};
@@ -54,6 +54,7 @@ impl PrintNode {
 
         let mut tree = Tree::new(format!("{store}/print"));
         let http = web::server::register(&mut tree);
+        ClockGuard::watch(&mut tree);
         let clock = Clock::system();
         let pages = print::pages::pages_alone(print::tree::register(&mut tree, queue, &clock, QueueLocation::Server));
         let node = tree.start().await;

@@ -9,6 +9,7 @@ mod till;
 use std::path::Path;
 use std::sync::Arc;
 
+use runtime::clock::ClockGuard;
 use access::sign_in::FIRST_NAME;
 use anyhow::Context;
 use business::setup::FirstRun;
@@ -148,6 +149,7 @@ async fn run_nodes(
     runtime::files::allow_all();
     let mut running = RunningNodes::new(NodeRoster::new(&settings), ops_token(&settings)?, with_screen);
     let backup = settings.machine()?;
+    ClockGuard::install(&backup.main_folder());
     let first_run = settings.guided_setup.then(|| FirstRun::new(settings.store.clone(), with_screen));
 
     if let Some(own) = settings.head_office.clone() {

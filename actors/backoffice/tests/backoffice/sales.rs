@@ -164,11 +164,11 @@ async fn receipts_that_a_store_keeps_no_longer_leave_their_sums() {
     let shop = TradeBooks::open().await;
     shop.receipts(&trade()).await;
     let before = shop.csv("sales", &[]).await;
-    let first = at("2026-11-25T00:00:00+03:00").date_naive();
-    let third = at("2026-11-27T00:00:00+03:00").date_naive();
+    let first = runtime::clock::Clock::by_hand(at("2026-12-25T00:00:00+03:00")).trusted();
+    let third = runtime::clock::Clock::by_hand(at("2026-12-27T00:00:00+03:00")).trusted();
     // Of each till the oldest day: three receipts of S1, one of S2.
     for (day, gone) in [(first, 0), (third, 4), (third, 0)] {
-        assert_eq!(old::purge_oldest_day(&shop.database, day).await.unwrap(), gone);
+        assert_eq!(old::purge_oldest_day(&shop.database, day, chrono::Months::new(1)).await.unwrap(), gone);
     }
     assert_eq!(shop.csv("sales", &[]).await, before);
 }

@@ -1,5 +1,6 @@
 //! Keeps uploads between the steps of their import, so that any process can go on with them, also after a restart.
 
+use runtime::clock::Clock;
 use db::{Executor, QueryExt};
 use sea_orm::{DbErr, FromQueryResult, Value};
 use serde::{Deserialize, Serialize};
@@ -124,13 +125,14 @@ pub(crate) async fn insert(
 ) -> Result<(), DbErr> {
     let subject = report.kind.name;
     let now_ms = report.uploaded_ms;
+    let trusted_ms = now_ms.min(Clock::system().trusted().ms());
     let outdated = format!(
         "DELETE FROM import_run WHERE at_ms < $1 OR (state = '{WAITING}' AND at_ms < $2) \
          OR (subject = $3 AND state = '{WAITING}' AND target = $4 AND who = $5) \
          OR (subject = $3 AND id NOT IN (SELECT id FROM import_run WHERE subject = $3 ORDER BY id DESC LIMIT {RUNS_MAX}))"
     );
     let values: [Value; 5] =
-        [(now_ms - KEPT_MS_MAX).into(), (now_ms - WAITING_MS_MAX).into(), subject.into(), target.into(), who.into()];
+        [(trusted_ms - KEPT_MS_MAX).into(), (trusted_ms - WAITING_MS_MAX).into(), subject.into(), target.into(), who.into()];
     db::sql(outdated, values).execute(db).await?;
 
     let text = "INSERT INTO import_run (id, subject, target, who, name, state, at_ms, options, outcome, content) \

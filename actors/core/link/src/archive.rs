@@ -7,7 +7,8 @@
 
 use std::time::Duration;
 
-use chrono::{DateTime, TimeDelta, Utc};
+use runtime::clock::{Clock, TrustedTime};
+use chrono::TimeDelta;
 use db::bulk::{self, UpsertSpec};
 use db::database::Database;
 use db::writes::Writes;
@@ -155,14 +156,14 @@ pub(crate) enum ArchiveScope {
 pub(crate) async fn prune_hourly(database: Database, scope: ArchiveScope) {
     loop {
         tokio::time::sleep(PRUNE_INTERVAL).await;
-        if let Err(error) = prune(&database, scope, Utc::now()).await {
+        if let Err(error) = prune(&database, scope, Clock::system().trusted()).await {
             tracing::warn!(%error, "old documents cannot be deleted");
         }
     }
 }
 
 /// A clock that is ahead must not empty the archive, so each run deletes only the oldest hours.
-async fn prune(database: &Database, scope: ArchiveScope, now: DateTime<Utc>) -> Result<u64, DbErr> {
+async fn prune(database: &Database, scope: ArchiveScope, now: TrustedTime) -> Result<u64, DbErr> {
     let in_scope = match scope {
         ArchiveScope::Own => document_block::Column::Peer.eq(OWN),
         ArchiveScope::Received => document_block::Column::Peer.ne(OWN),
@@ -175,7 +176,7 @@ async fn prune(database: &Database, scope: ArchiveScope, now: DateTime<Utc>) -> 
         .await?;
     let Some(oldest_ms) = oldest else { return Ok(0) };
 
-    let expired_ms = (now - RETENTION).timestamp_millis();
+    let expired_ms = (now.local() - RETENTION).timestamp_millis();
     let before_ms = expired_ms.min(oldest_ms.saturating_add(PRUNE_AT_ONCE.num_milliseconds()));
     let delete =
         document_block::Entity::delete_many().filter(in_scope).filter(document_block::Column::KeptMs.lt(before_ms));
@@ -249,7 +250,10 @@ mod tests {
         let database = Database::open_sqlite::<ServerMigrator>(&dir.path().join("server.db")).await.unwrap();
         insert_blocks(&database, "S1", 0..48).await;
         insert_blocks(&database, OWN, 10..20).await;
-        let at = |days: i64, hours: i64| DateTime::UNIX_EPOCH + TimeDelta::days(days) + TimeDelta::hours(hours);
+        let at = |days: i64, hours: i64| {
+            let time = chrono::DateTime::UNIX_EPOCH + TimeDelta::days(days) + TimeDelta::hours(hours);
+            Clock::by_hand(time.fixed_offset()).trusted()
+        };
         for (now, scope, expected) in [
             (at(35, 0), ArchiveScope::Received, 0),
             (at(35, 1), ArchiveScope::Received, 1),
@@ -259,7 +263,7 @@ mod tests {
             (at(400, 0), ArchiveScope::Received, 2),
             (at(400, 0), ArchiveScope::Own, 2),
         ] {
-            assert_eq!(prune(&database, scope, now).await.unwrap(), expected, "{scope:?} at {now}");
+            assert_eq!(prune(&database, scope, now).await.unwrap(), expected, "{scope:?} at {now:?}");
         }
     }
 }

@@ -165,7 +165,8 @@ impl LinkGate {
 
         let was_known = self.check_key(&peer, key, verified.from_s, verified.until_s).await?;
         let now_s = now_ms() / 1_000;
-        if verified.from_s > now_s {
+        // A known key may have been certified while the clock here was ahead, or the clock may be lost now.
+        if verified.from_s > now_s && !was_known {
             return Err(ConnectionRefusal::new(
                 "not yet",
                 "the certificate does not hold yet: see to the clocks".to_owned(),

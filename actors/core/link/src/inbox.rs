@@ -14,7 +14,7 @@ mod planning;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use chrono::Utc;
+use runtime::clock::Clock;
 use db::database::Database;
 use db::lease::{FenceError, LeaseLost};
 use db::partitions::PartitionShare;
@@ -205,7 +205,7 @@ async fn record_as_received(transaction: &DatabaseTransaction, documents: &[&Inc
             .push(NumberedDocument::new(place, ReceivedDocument::clone(document)));
     }
 
-    let now_ms = Utc::now().timestamp_millis();
+    let now_ms = Clock::system().now_ms();
     for (TillKey { store, till }, documents) in by_till {
         let Some(last) = documents.last() else { continue };
         let peer = format!("{store}/{till}");

@@ -7,7 +7,7 @@
 
 use std::time::Duration;
 
-use chrono::Utc;
+use runtime::clock::Clock;
 use db::database::Database;
 use db::{QueryExt, SelectExt};
 use domain::ids::{StoreId, TillId};
@@ -109,7 +109,7 @@ impl RecoveryProgress {
             batch.iter().map(|numbered| &numbered.document).filter(|document| !present_ids.contains(&document.id));
         let lost: Vec<ReceivedDocument> = lost.cloned().collect();
         restore.restore(&transaction, &lost).await?;
-        archive::save(&transaction, archive::OWN, batch, Utc::now().timestamp_millis()).await?;
+        archive::save(&transaction, archive::OWN, batch, Clock::system().now_ms()).await?;
 
         let documents = self.documents + batch.len() as u64;
         let row = recovery::ActiveModel {

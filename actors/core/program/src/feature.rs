@@ -12,7 +12,7 @@ use link::datasets::table::TableDatasets;
 use link::downlinks::{DownlinkSettings, Downlinks};
 use link::notifier::Notifier;
 use link::requests::RequestRouter;
-use runtime::clock::Clock;
+use runtime::clock::{Clock, ClockGuard};
 use runtime::disk::Disk;
 use runtime::node::{ChildRef, Tree};
 use runtime::periodic_task::PeriodicTask;
@@ -174,8 +174,10 @@ impl NodeContext {
     }
 }
 
-/// Add the group `database` of a server: it watches the disk and, on PostgreSQL, creates the coming months' partitions.
+/// Add the groups `clock` and `database` of a server. The second watches the disk and, on PostgreSQL, creates the coming
+/// months' partitions.
 pub fn housekeeping(tree: &mut Tree, folder: &Path, database: &Database) -> StorageCheck {
+    ClockGuard::watch(tree);
     tree.group("database", Strategy::OneForOne).child(Disk::of(folder).monitor());
     let storage = StorageCheck::new(folder, database, tree.concerns());
     tree.child(storage.clone().monitor());

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use anyhow::Context;
 use clap::Args;
 use db::database::{Database, Location};
-use runtime::clock::Clock;
+use runtime::clock::{Clock, ClockGuard};
 use runtime::node_lock::NodeLock;
 use sea_orm::DatabaseConnection;
 use serde::Deserialize;
@@ -92,6 +92,7 @@ impl HqLocation {
 
     /// The machine's clock in the zone of the business. A head office that has no database yet has no zone either.
     pub async fn clock(&self) -> anyhow::Result<Clock> {
+        ClockGuard::install(&self.folder()?);
         if matches!(self.location()?, Location::File(file) if !file.is_file()) {
             return Ok(Clock::system());
         }

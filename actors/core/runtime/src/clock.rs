@@ -3,6 +3,12 @@
 //! The instant comes from the machine. What the wall shows at an instant comes from the zone in the record of the store
 //! or the business, and from the machine's own zone only while none is recorded. Timeouts and retries run on the
 //! machine's own timers.
+//!
+//! A machine's clock may leap. Work that expires, deletes or writes off therefore takes a [`TrustedTime`], which does
+//! not follow a leap until another node or a person has agreed.
+
+mod guard;
+mod trust;
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -17,6 +23,9 @@ use domain::validation_error;
 use domain::zone::Zone;
 use messages::v1::business::Directory;
 use tokio::sync::watch;
+
+pub use self::guard::{CLOCK_FILE, ClockDisagrees, ClockGuard, describe_difference};
+use self::trust::ClockTrust;
 
 /// The clock of a node: the machine's, or one that is set by hand and never runs back. Cheap to clone.
 #[derive(Clone, Default)]
@@ -42,6 +51,22 @@ enum OffsetSource {
     Script,
     /// The offset only stands for the machine's own zone.
     Machine,
+}
+
+/// A time that has certainly come. Only [`Clock::trusted`] makes one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct TrustedTime(DateTime<FixedOffset>);
+
+impl TrustedTime {
+    /// The local time in the zone of its clock.
+    pub fn local(self) -> DateTime<FixedOffset> {
+        self.0
+    }
+
+    /// It counts milliseconds since 1970.
+    pub fn ms(self) -> i64 {
+        self.0.timestamp_millis()
+    }
 }
 
 /// A wall time that no clock shows, because the clocks jump over it when summer time begins.
@@ -152,10 +177,21 @@ impl Clock {
 
     /// Local time with its offset, to the millisecond.
     pub fn now(&self) -> DateTime<FixedOffset> {
-        match &self.manual {
-            None => self.to_local(Utc::now()),
-            Some(_) => self.local(self.now_ms()),
-        }
+        self.local(self.now_ms())
+    }
+
+    /// It is the same as [`Clock::now`], and earlier while a leap ahead is in doubt. A script's time is always trusted.
+    pub fn trusted(&self) -> TrustedTime {
+        TrustedTime(self.local(self.trust().map_or_else(|| self.now_ms(), ClockTrust::trusted_ms)))
+    }
+
+    /// Whether a stored time lies in the future because the clock was wrong when it was stored.
+    pub fn disowns(&self, at_ms: i64) -> bool {
+        self.trust().is_some_and(|trust| trust.disowns(at_ms))
+    }
+
+    fn trust(&self) -> Option<ClockTrust> {
+        if self.is_system() { ClockGuard::trust() } else { None }
     }
 
     /// Says how the days of its store end, as the records are now.
@@ -168,9 +204,10 @@ impl Clock {
         self.day_rule().day_of(self.now().naive_local(), None)
     }
 
+    /// On a machine that has lost its clock, this goes on from the last trusted time.
     pub fn now_ms(&self) -> i64 {
         match &self.manual {
-            None => Utc::now().timestamp_millis(),
+            None => ClockGuard::trust().map_or_else(ClockGuard::machine_ms, ClockTrust::now_ms),
             Some(manual) => manual.utc_ms.load(Ordering::Acquire),
         }
     }

@@ -15,6 +15,8 @@ const DETAIL_CHARS_MAX: usize = 200;
 pub enum Concern {
     StorageFailed,
     RestoreUnreviewed,
+    ClockDoubted,
+    ClockLeapt,
     BackupFailed,
     BackupOld,
     DeliveryFailed,

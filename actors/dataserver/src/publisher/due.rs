@@ -33,7 +33,7 @@ pub(crate) struct NextDuePrice {
 
 pub(crate) async fn publish(importer: &RecordImporter, next_due: &Cell<NextDuePrice>) -> anyhow::Result<()> {
     let db = &importer.ports.database.reader;
-    let now = importer.ports.clock.now().naive_local();
+    let now = importer.ports.clock.trusted().local().naive_local();
     let version = datasets::version(db, SCHEDULES).await?;
     if version == next_due.get().version && now < next_due.get().at {
         return Ok(());
@@ -61,7 +61,7 @@ pub(crate) async fn publish(importer: &RecordImporter, next_due: &Cell<NextDuePr
 impl Handle<PublishDue> for CataloguePublisher {
     async fn handle(&mut self, PublishDue(codes): PublishDue, _: &Scope<Self>) -> Result<(), PublishError> {
         let transaction = self.ports.database.begin().await?;
-        let now = self.ports.clock.now();
+        let now = self.ports.clock.trusted().local();
         datasets::lock(&transaction, ITEMS).await?;
         let read = |dataset| encoded::bodies(&transaction, dataset, codes.iter().map(String::as_str));
         let on_sale = read(ITEMS).await?;

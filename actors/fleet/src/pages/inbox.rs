@@ -7,7 +7,7 @@ use web::contributions::{Contribution, ContributionResult, InboxEntry, PageTopic
 use web::page::Page;
 use web::rights::ViewStores;
 
-use super::{NODE, NODES, address, is_visible};
+use super::{CLOCK, NODE, NODES, address, is_visible};
 use crate::view::{FaultKind, FleetNow, UnattendedFault};
 use crate::wording::node_title;
 use crate::{Fleet, now_ms};
@@ -32,7 +32,8 @@ pub(super) async fn contribute(page: Page<(), Fleet>, topic: Rc<PageTopic>) -> C
         } else {
             inbox.push(InboxEntry {
                 place: page.l10n.tr_with("inbox-machines", [("count", alike.len().into())]),
-                action: Some(PageLink::new(page.tr("see-all"), format!("{NODES}?show=in_trouble"))),
+                action: remedy(&page, alike[0].kind)
+                    .or_else(|| Some(PageLink::new(page.tr("see-all"), format!("{NODES}?show=in_trouble")))),
                 ..entry(&page, &now, alike[0])
             });
         }
@@ -57,15 +58,25 @@ fn entry(page: &Page<(), Fleet>, now: &FleetNow, fault: &UnattendedFault) -> Inb
         title: l10n.word(fault.kind.name()),
         place: dotted(&[&node_title(l10n, &now.directory, &fault.node), &silence.unwrap_or_default(), scales]),
         advice: l10n.tr(&format!("advice-{}", fault.kind.name().replace('_', "-"))),
-        action: Some(PageLink::new(l10n.tr("inbox-details"), address(NODE, &fault.node))),
+        action: remedy(page, fault.kind)
+            .or_else(|| Some(PageLink::new(l10n.tr("inbox-details"), address(NODE, &fault.node)))),
     }
+}
+
+/// Leads to the page on which the visitor can end such a fault, if there is one.
+fn remedy(page: &Page<(), Fleet>, kind: FaultKind) -> Option<PageLink> {
+    let (label, path) = match kind {
+        FaultKind::ClockDoubted => ("clock-check", CLOCK),
+        _ => return None,
+    };
+    page.leads_to(path).then(|| PageLink::new(page.tr(label), path))
 }
 
 fn icon_of(kind: FaultKind) -> &'static str {
     match kind {
         FaultKind::ServerSilent | FaultKind::TillSilent | FaultKind::DocumentsUnsent => "offline",
         FaultKind::TillStuck => "till",
-        FaultKind::ClockWrong | FaultKind::ShiftExpired => "clock",
+        FaultKind::ClockDoubted | FaultKind::ClockWrong | FaultKind::ClockLeapt | FaultKind::ShiftExpired => "clock",
         FaultKind::OldPrices => "tag",
         FaultKind::DeviceFault | FaultKind::ScaleSilent => "printer",
         FaultKind::DeliveryFailed => "mail",

@@ -14,7 +14,7 @@ use crate::heartbeat::{Heartbeat, HeartbeatReason, HeartbeatReply, LEASE_MS, Ver
 use crate::keys::SecretKey;
 use crate::reason::LicenceReason;
 use crate::signed::Signed;
-use crate::time::{DAY_MS, TrustedTime};
+use crate::time::{DAY_MS, LicenceTime};
 
 /// A machine that is silent for this long leaves the list.
 const FORGET_AFTER_MS: i64 = 90 * DAY_MS;
@@ -22,7 +22,7 @@ const FORGET_AFTER_MS: i64 = 90 * DAY_MS;
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Leases {
     key: SecretKey,
-    time: TrustedTime,
+    time: LicenceTime,
     /// This is taken off `time`, so that a wrong date on this server does not reach its tills.
     lead_ms: i64,
     /// The last check-in failed.
@@ -58,7 +58,7 @@ pub(super) enum LeaseState {
 impl Default for Leases {
     fn default() -> Leases {
         let key = SecretKey::generate();
-        let time = TrustedTime::default();
+        let time = LicenceTime::default();
         Leases { key, time, lead_ms: 0, is_cut_off: false, terms: None, machines: Vec::new(), dropped: BTreeSet::new() }
     }
 }

@@ -7,13 +7,13 @@ use crate::fingerprint::Computer;
 use crate::grace::{self, GraceStage, LicenceFault};
 use crate::heartbeat::{HeartbeatReply, LEASE_MS, VerifiedGrant};
 use crate::reason::LicenceReason;
-use crate::time::{DAY_MS, TrustedTime, start_ms};
+use crate::time::{DAY_MS, LicenceTime, start_ms};
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct TillSeat {
-    time: TrustedTime,
+    time: LicenceTime,
     /// This time goes by the till's clock and fiscal documents alone.
-    local: TrustedTime,
+    local: LicenceTime,
     /// How far a wrong date on the till has put `time` ahead of the store's.
     lead_ms: i64,
     heard: Option<VerifiedReply>,

@@ -3,7 +3,7 @@
 use licence::documents::{AfterGrace, Licence};
 use licence::grace::{GraceStage, LicenceFault, fault};
 use licence::reason::LicenceReason;
-use licence::time::{DAY_MS, MINUTE_MS, TrustedTime};
+use licence::time::{DAY_MS, MINUTE_MS, LicenceTime};
 use proptest::prelude::*;
 
 use crate::chain::{START_MS, SeatModel, cases, terms};
@@ -13,7 +13,7 @@ fn day(number: i64) -> i64 {
 }
 
 fn trusted_days<const N: usize>(clock_days: [i64; N]) -> [i64; N] {
-    let mut time = TrustedTime::default();
+    let mut time = LicenceTime::default();
     clock_days.map(|number| (time.tick(day(number)) - START_MS) / DAY_MS)
 }
 
@@ -24,7 +24,7 @@ proptest! {
     fn invariant_il4_no_clock_or_fiscal_document_turns_time_back(
         readings in prop::collection::vec((day(-2_000)..day(2_000), any::<bool>()), 1..40),
     ) {
-        let mut time = TrustedTime::default();
+        let mut time = LicenceTime::default();
         for (at_ms, is_fiscal) in readings {
             let before_ms = time.now_ms();
             if is_fiscal { time.witness(at_ms) } else { _ = time.tick(at_ms) }
@@ -34,7 +34,7 @@ proptest! {
 
     #[test]
     fn invariant_il4_a_clock_set_back_400_days_extends_nothing(steps in prop::collection::vec(0..40 * DAY_MS, 1..40)) {
-        let mut time = TrustedTime::default();
+        let mut time = LicenceTime::default();
         let mut real_ms = START_MS;
         time.tick(real_ms);
         for step_ms in [0].into_iter().chain(steps) {
@@ -53,7 +53,7 @@ fn an_absurd_clock_only_counts_the_time_that_passes() {
 
 #[test]
 fn two_processes_whose_clocks_differ_do_not_speed_time_up() {
-    let mut time = TrustedTime::default();
+    let mut time = LicenceTime::default();
     time.tick(day(2));
     for minute in 0..=100 {
         time.tick(day(0) + minute * MINUTE_MS);
@@ -64,7 +64,7 @@ fn two_processes_whose_clocks_differ_do_not_speed_time_up() {
 
 #[test]
 fn a_store_recovers_from_a_clock_that_was_ahead_once_two_sources_agree() {
-    let mut time = TrustedTime::default();
+    let mut time = LicenceTime::default();
     time.tick(day(365));
     time.confirm(day(0), day(-400), DAY_MS);
     assert_eq!(time.now_ms(), day(365));

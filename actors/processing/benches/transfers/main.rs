@@ -107,7 +107,7 @@ async fn root_in(folder: &Path, clock: &Clock) -> (LedgerHandle<Root>, Node) {
     }));
     let ticking = handle.clone();
     tree.child(ChildSpec::new("accounts/ticks", "root_ticks", move || {
-        std::future::ready(Ok(RootTicks::new(ticking.clone())))
+        std::future::ready(Ok(RootTicks::new(ticking.clone(), runtime::clock::Clock::system())))
     }));
     let node = tree.start().await;
     (handle, node)

@@ -223,7 +223,9 @@ impl World {
                     if reclaims {
                         spoils::reclaims(root, now);
                     }
-                    while root.tick(now) {}
+                    let midnight = chrono::DateTime::UNIX_EPOCH + chrono::TimeDelta::days(now.moment.day.into());
+                    let trusted = runtime::clock::Clock::by_hand(midnight.fixed_offset()).trusted();
+                    while root.tick(now, trusted) {}
                 });
             }
             Event::ShopTick(shop) => self.shop_tick(shop),

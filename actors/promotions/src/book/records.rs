@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use runtime::clock::TrustedTime;
 use chrono::NaiveDateTime;
 use domain::prices::{PriceDocument, PriceEntry};
 use domain::promotion::Promotion;
@@ -58,6 +59,7 @@ pub trait BookRecord: Clone + Serialize + DeserializeOwned + 'static {
         &self,
         transaction: &DatabaseTransaction,
         now: NaiveDateTime,
+        trusted: TrustedTime,
     ) -> impl Future<Output = Result<(), BookError>>;
 
     /// Publishes its new end, or that it is over whatever a store's clock says.
@@ -65,7 +67,7 @@ pub trait BookRecord: Clone + Serialize + DeserializeOwned + 'static {
         &self,
         transaction: &DatabaseTransaction,
         ending: RecordEnding,
-        now: NaiveDateTime,
+        trusted: TrustedTime,
     ) -> impl Future<Output = Result<(), BookError>>;
 }
 
@@ -135,7 +137,7 @@ impl BookRecord for Promotion {
         }
     }
 
-    async fn publish(&self, transaction: &DatabaseTransaction, _: NaiveDateTime) -> Result<(), BookError> {
+    async fn publish(&self, transaction: &DatabaseTransaction, _: NaiveDateTime, _: TrustedTime) -> Result<(), BookError> {
         if link::datasets::read::count(transaction, PROMOTIONS).await? >= AT_TILLS_MAX as u64 {
             return Err(validation_error!("", "bad-too-many", max = AT_TILLS_MAX).into());
         }
@@ -146,7 +148,7 @@ impl BookRecord for Promotion {
         &self,
         transaction: &DatabaseTransaction,
         ending: RecordEnding,
-        _: NaiveDateTime,
+        _: TrustedTime,
     ) -> Result<(), BookError> {
         let mut ended = self.clone();
         if ending == RecordEnding::AtOnce {
@@ -166,13 +168,13 @@ impl BookRecord for PriceDocument {
         self.until = None;
     }
 
-    async fn publish(&self, transaction: &DatabaseTransaction, now: NaiveDateTime) -> Result<(), BookError> {
+    async fn publish(&self, transaction: &DatabaseTransaction, now: NaiveDateTime, trusted: TrustedTime) -> Result<(), BookError> {
         let item_count = self.rows.iter().map(|row| &row.item).collect::<BTreeSet<_>>().len();
         let version = datasets::version(transaction, PRICES).await? + item_count as u64;
         let mut prices_by_item =
             catalogue::prices(transaction, self.rows.iter().map(|row| row.item.0.as_str())).await?;
         for prices in prices_by_item.values_mut() {
-            prices.forget_old(now);
+            prices.forget_old(trusted.local().naive_local());
         }
 
         for row in &self.rows {
@@ -199,12 +201,12 @@ impl BookRecord for PriceDocument {
         &self,
         transaction: &DatabaseTransaction,
         ending: RecordEnding,
-        now: NaiveDateTime,
+        trusted: TrustedTime,
     ) -> Result<(), BookError> {
         let mut prices_by_item =
             catalogue::prices(transaction, self.rows.iter().map(|row| row.item.0.as_str())).await?;
         for prices in prices_by_item.values_mut() {
-            prices.forget_old(now);
+            prices.forget_old(trusted.local().naive_local());
             prices.entries.retain(|entry| entry.document != self.id || ending == RecordEnding::Scheduled);
             for entry in prices.entries.iter_mut().filter(|entry| entry.document == self.id) {
                 entry.until = self.until;

@@ -12,6 +12,7 @@ mod sync;
 use std::sync::Arc;
 use std::time::Duration;
 
+use runtime::clock::TrustedTime;
 use db::QueryExt;
 use db::database::Database;
 use domain::require;
@@ -121,11 +122,11 @@ pub fn register(context: &mut NodeContext, watcher: Arc<dyn OnlineWatcher>) -> R
     let tree = context.tree.group("online", Strategy::OneForOne);
     let expiring = office.clone();
     tree.child(PeriodicTask::spec("online/expiry", EXPIRY_INTERVAL, EXPIRY_INTERVAL, async move || {
-        expiring.expire_unfetched().await
+        expiring.expire_unfetched(expiring.clock.trusted()).await
     }));
     let forgetting = office.clone();
     tree.child(PeriodicTask::spec("online/retention", FORGET_INTERVAL, FORGET_INTERVAL, async move || {
-        forgetting.forget_old().await
+        forgetting.forget_old(forgetting.clock.trusted()).await
     }));
     Ok(Some(super::pages::serve(context, office)))
 }
@@ -155,8 +156,8 @@ impl OnlineOffice {
         Ok(RedoOutcome::Done)
     }
 
-    async fn forget_old(&self) -> Result<(), DbErr> {
-        let before_ms = self.clock.now_ms() - RETENTION_MS;
+    async fn forget_old(&self, now: TrustedTime) -> Result<(), DbErr> {
+        let before_ms = now.ms() - RETENTION_MS;
         let orders = "DELETE FROM restaurant_order WHERE status IN ('completed', 'rejected', 'cancelled') \
             AND release_ms < $1";
         for delete in [orders, "DELETE FROM restaurant_reservation WHERE start_ms < $1"] {

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use runtime::clock::TrustedTime;
 use chrono::TimeDelta;
 use db::QueryExt;
 use devices::checkout::ProviderError;
@@ -44,7 +45,7 @@ pub(super) fn register(tree: &mut Tree, shop: &TicketShop) {
     let auditing = shop.clone();
     tree.child(PeriodicTask::spec("shop/audit", AUDIT_INTERVAL, AUDIT_INTERVAL, async move || auditing.audit().await));
     let pruning = shop.clone();
-    tree.child(PeriodicTask::spec("shop/prune", UPKEEP_INTERVAL, UPKEEP_INTERVAL, async move || pruning.prune().await));
+    tree.child(PeriodicTask::spec("shop/prune", UPKEEP_INTERVAL, UPKEEP_INTERVAL, async move || pruning.prune(pruning.clock.trusted()).await));
 }
 
 impl TicketShop {
@@ -151,13 +152,13 @@ impl TicketShop {
     }
 
     /// Buyers' names and addresses go with their purchases.
-    async fn prune(&self) -> Result<u64, ShopError> {
+    async fn prune(&self, now: TrustedTime) -> Result<u64, ShopError> {
         let delete = format!(
             "DELETE FROM ticket_purchase WHERE id IN (SELECT id FROM ticket_purchase WHERE placed_ms < $1 \
              AND due_ms IS NULL AND venue_turn IS NULL \
              AND ((status = 'ended' AND payment IS NULL) OR (ends_ms < $2 AND trouble IS NULL)) LIMIT {PRUNED_AT_ONCE_MAX})"
         );
-        let before = [UNPAID_RETENTION, PAID_RETENTION].map(|kept| (self.clock.now() - kept).timestamp_millis().into());
+        let before = [UNPAID_RETENTION, PAID_RETENTION].map(|kept| (now.local() - kept).timestamp_millis().into());
         Ok(db::sql(delete, before).execute(&self.database.writer).await?)
     }
 }

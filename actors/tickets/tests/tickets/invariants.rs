@@ -323,7 +323,7 @@ impl World {
     fn move_session(&mut self) -> bool {
         assert!(self.edit(SessionEdit { is_draft: Some(true), ..SessionEdit::default() }));
         self.now += TimeDelta::minutes(11);
-        self.server.state.tick(self.now);
+        self.server.state.tick(runtime::clock::Clock::by_hand(self.now).trusted());
         (0..10).flat_map(|_| TILLS).for_each(|till| self.sync(till));
         let programme = self.server.state.programme();
         let halls = ["Small", "Mirror"].map(|name| programme.hall_named(name));
@@ -383,7 +383,7 @@ impl World {
             }
             _ => self.sync(any),
         }
-        self.server.state.tick(now);
+        self.server.state.tick(runtime::clock::Clock::by_hand(now).trusted());
         for statement in self.server.state.statements() {
             let statement = statement.into_statement(DbBackend::Sqlite);
             assert!(!statement.sql.contains("incident"), "{statement:?}");

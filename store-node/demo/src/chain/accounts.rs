@@ -54,9 +54,10 @@ impl Chain {
         // The head office looks at the settings every few seconds, and a script does not wait that long.
         let loyalty = tiers::published(&hq.database().reader).await?;
         let day = self.clock().now().date_naive();
+        let trusted = hq.site().clock.trusted();
         let turn = move |root: &mut Root, now| {
             campaigns::sync_to_root(root, loyalty.as_ref(), day);
-            root.tick(now)
+            root.tick(now, trusted)
         };
         Ok(hq.accounts().ask(Vec::new(), turn).await.unwrap_or(false))
     }

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use runtime::clock::ClockGuard;
 use anyhow::Context;
 use cashier::CashierScreen;
 use cashier::pole::PoleDisplay;
@@ -130,6 +131,7 @@ impl TillTree {
     /// Children start in the order in which they are added here.
     async fn start(mut self) -> TillNode {
         let http = web::server::register(&mut self.tree);
+        ClockGuard::watch(&mut self.tree);
         self.add_retention();
         let line = self.add_line();
         let product = self.add_product(&line);

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
-use chrono::Utc;
+use runtime::clock::Clock;
 use db::bulk::{self, UpsertSpec};
 use db::database::Database;
 use db::lookup::{self, LookupSpec};
@@ -100,7 +100,7 @@ pub(crate) async fn take_group(
         let transaction = database.begin().await?;
         lookup::prefer_indexes(&transaction).await?;
         share.check(&transaction, &peers).await?;
-        let now_ms = Utc::now().timestamp_millis();
+        let now_ms = Clock::system().now_ms();
         let cursor_rows = claim_cursors(&transaction, &group, now_ms).await?;
         let mut heads = OriginHeads::lock(&transaction, &documents).await?;
         let mut is_known = Vec::with_capacity(documents.len());

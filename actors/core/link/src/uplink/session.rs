@@ -6,7 +6,7 @@ use std::cell::RefCell;
 use std::collections::HashMap;
 use std::time::Duration;
 
-use chrono::Utc;
+use runtime::clock::Clock;
 use futures_util::FutureExt;
 use sea_orm::DbErr;
 use tokio::sync::{mpsc, oneshot};
@@ -350,7 +350,7 @@ impl UplinkSession<'_> {
         let database = self.context.database.clone();
         let job = async move {
             let transaction = database.begin().await?;
-            let saved_ack = outbox::acknowledge(&transaction, acked, Utc::now().timestamp_millis()).await?;
+            let saved_ack = outbox::acknowledge(&transaction, acked, Clock::system().now_ms()).await?;
             transaction.commit().await?;
             Ok(saved_ack)
         };
@@ -426,7 +426,7 @@ impl UplinkSession<'_> {
         self.context.datasets_notifier.notify();
         let mut status = self.status.borrow_mut();
         status.datasets.insert(dataset, upto);
-        status.dataset_kept_ms = Some(Utc::now().timestamp_millis());
+        status.dataset_kept_ms = Some(Clock::system().now_ms());
         Ok(())
     }
 

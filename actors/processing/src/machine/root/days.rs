@@ -1,8 +1,10 @@
 //! Timed work: activating points, expiring lots and holds. It runs in small steps so as not to delay requests.
 
+use runtime::clock::TrustedTime;
+
 use super::Root;
 use crate::machine::subordinate::movement;
-use crate::machine::{InputTime, derived};
+use crate::machine::{InputTime, day_of, derived};
 use crate::rules::ledger::transfer::{Day, LotSlice, TransferCode};
 use crate::rules::ledger::{AccountId, AccountKind};
 
@@ -17,11 +19,14 @@ pub(super) struct DailyPass {
     /// The day for which it is done, or being done.
     day: Option<Day>,
     next: u32,
+    /// Lots expire and become active only up to this day. Nothing does before the first tick.
+    trusted_day: Option<Day>,
 }
 
 impl Root {
     /// Do what is due. Call it about once a second, and again at once while it returns true: there is more to do.
-    pub fn tick(&mut self, now: InputTime) -> bool {
+    pub fn tick(&mut self, now: InputTime, trusted: TrustedTime) -> bool {
+        self.pass.trusted_day = Some(day_of(trusted.local().date_naive()));
         for hold in self.book.ledger.due(now.moment, DUE_MAX) {
             self.book.expire(hold, now);
         }
@@ -33,9 +38,10 @@ impl Root {
     }
 
     fn continue_daily_pass(&mut self, now: InputTime) -> bool {
-        let today = now.moment.day;
-        if self.pass.day != Some(today) {
-            self.pass = DailyPass { day: Some(today), next: 0 };
+        let today = self.settled_day(now);
+        if self.pass.day != today {
+            self.pass.day = today;
+            self.pass.next = 0;
         }
 
         let end = self.pass.next.saturating_add(ACCOUNTS_PER_TURN);
@@ -54,9 +60,13 @@ impl Root {
         true
     }
 
+    fn settled_day(&self, now: InputTime) -> Option<Day> {
+        self.pass.trusted_day.map(|trusted| trusted.min(now.moment.day))
+    }
+
     /// Activate or expire the account's due lots, and return how many moved.
     fn move_due_lots(&mut self, account: AccountId, now: InputTime) -> usize {
-        let today = now.moment.day;
+        let Some(today) = self.settled_day(now) else { return 0 };
         if account.kind() == Some(AccountKind::BonusPending) {
             let active = AccountId::wallet(AccountKind::Bonus, account.asset(), account.owner());
             let due: Vec<LotSlice> = self

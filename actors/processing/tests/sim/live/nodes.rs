@@ -51,8 +51,9 @@ impl Live {
         let factory = making(&self.world.root.disk, &power, machine, Root::restored, self.seen("root", restored));
         let mut tree = tree("root", factory, &handle, &self.root_clock);
         let ticks = handle.clone();
+        let clock = self.root_clock.clone();
         tree.child(steady(ChildSpec::new("accounts/ticks", "root_ticks", move || {
-            std::future::ready(Ok(RootTicks::new(ticks.clone())))
+            std::future::ready(Ok(RootTicks::new(ticks.clone(), clock.clone())))
         })));
         let life = Life::begin(tree, handle.clone(), power);
         let there = (life.jobs.clone(), root_router(handle.clone()), handle);

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use runtime::clock::TrustedTime;
 use db::changes::LoggedChange;
 use db::trail::{self, Redo, TrailAction};
 use db::{Executor, QueryExt};
@@ -127,8 +128,8 @@ impl OnlineOffice {
     }
 
     /// Tells the senders of orders whose restaurant has not fetched them in time.
-    pub(super) async fn expire_unfetched(&self) -> Result<(), DbErr> {
-        let before_ms = self.clock.now_ms() - ACCEPT_WITHIN_MS;
+    pub(super) async fn expire_unfetched(&self, now: TrustedTime) -> Result<(), DbErr> {
+        let before_ms = now.ms() - ACCEPT_WITHIN_MS;
         for store in self.with_unaccepted_orders(before_ms).await? {
             let transaction = self.lock(&store).await?;
             let overdue = OnlineRecord::open_until(&transaction, &store, before_ms).await?;

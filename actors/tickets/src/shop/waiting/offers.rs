@@ -62,7 +62,7 @@ impl TicketShop {
     }
 
     async fn is_over(&self, store: &str, id: SessionId, mirror: &VenueMirror) -> Result<bool, ShopError> {
-        let now = self.now_at(store);
+        let now = self.clock.of_store(store).trusted().local();
         if let Some(session) = mirror.programme.sessions.get(&id) {
             return Ok(!session.is_coming(now));
         }

@@ -285,7 +285,7 @@ impl OnlineWorld {
             self.work();
         }
         self.settle();
-        self.world.server.state.tick(self.world.now);
+        self.world.server.state.tick(runtime::clock::Clock::by_hand(self.world.now).trusted());
         self.world.compare_with_server();
 
         for (id, Charge { payment, refunds }) in &self.charges {

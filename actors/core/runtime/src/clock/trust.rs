@@ -1,0 +1,185 @@
+//! Decides from one reading of the machine's clock to the next whether it can still be trusted. Pure.
+//!
+//! Times are milliseconds since 1970.
+
+use serde::{Deserialize, Serialize};
+
+const MINUTE_MS: i64 = 60_000;
+const DAY_MS: i64 = 24 * 60 * MINUTE_MS;
+/// A smaller step is a correction, such as of summer time that was set by hand.
+pub(super) const STEP_MAX_MS: i64 = 90 * MINUTE_MS;
+/// A machine may be switched off for a long weekend without anybody being asked.
+const STOP_MAX_MS: i64 = 4 * DAY_MS;
+/// A clock that is further behind has lost its battery. The trusted time is then closer to the truth.
+const LOST_FROM_MS: i64 = 30 * DAY_MS;
+/// People are told for so long that the clock has been wrong.
+const NOTICE_MS: i64 = 3 * DAY_MS;
+
+/// Says what has happened between two readings.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Interval {
+    /// The program was not running, for a time that nobody knows.
+    Stopped,
+    /// The machine's timer has counted this long, and it cannot be set.
+    Ran { passed_ms: i64 },
+    /// The same just after the machine was switched on. One without a battery learns the time from the network then.
+    Booting { passed_ms: i64 },
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct ClockTrust {
+    /// During a leap it goes on by the machine's timer, so it is never later than the true time.
+    trusted_ms: i64,
+    machine_ms: i64,
+    last_leap: Option<EndedLeap>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+struct EndedLeap {
+    ended_ms: i64,
+    /// By how much the clock was wrong. It is `None` if the clock was right.
+    error_ms: Option<i64>,
+}
+
+impl ClockTrust {
+    /// A machine without a history is believed.
+    pub(super) fn first(machine_ms: i64) -> ClockTrust {
+        ClockTrust { trusted_ms: machine_ms, machine_ms, last_leap: None }
+    }
+
+    pub(super) fn after(self, interval: Interval, machine_ms: i64) -> ClockTrust {
+        let passed_ms = match interval {
+            Interval::Ran { passed_ms } | Interval::Booting { passed_ms } if passed_ms <= STOP_MAX_MS => passed_ms.max(0),
+            _ => 0,
+        };
+        let expected_ms = self.trusted_ms.saturating_add(passed_ms);
+        let ahead_ms = machine_ms.saturating_sub(expected_ms);
+        let may_have_stopped = self.leap_ms().is_some() || !matches!(interval, Interval::Ran { .. });
+        let is_still_ahead = self.machine_ms > self.trusted_ms && machine_ms > self.machine_ms - STEP_MAX_MS;
+        let ahead_max_ms = if may_have_stopped && !is_still_ahead { STOP_MAX_MS } else { STEP_MAX_MS };
+        if !(-STEP_MAX_MS..=ahead_max_ms).contains(&ahead_ms) {
+            return ClockTrust { trusted_ms: expected_ms, machine_ms, ..self };
+        }
+
+        let is_late_setting = matches!(interval, Interval::Booting { .. }) && self.machine_ms < self.trusted_ms;
+        let error_ms = self.leap_ms().filter(|_| !is_late_setting);
+        let ended = error_ms.map(|_| EndedLeap { ended_ms: machine_ms, error_ms });
+        ClockTrust { trusted_ms: machine_ms, machine_ms, last_leap: ended.or(self.last_leap) }
+    }
+
+    /// Somebody else says that it is `agreed_ms`. That ends a leap if the machine's clock says so too.
+    pub(super) fn confirmed(self, agreed_ms: i64) -> ClockTrust {
+        if self.leap_ms().is_none() || !self.agrees_with(agreed_ms) {
+            return self;
+        }
+        let last_leap = Some(EndedLeap { ended_ms: self.machine_ms, error_ms: None });
+        ClockTrust { trusted_ms: self.machine_ms, last_leap, ..self }
+    }
+
+    pub(super) fn agrees_with(self, other_ms: i64) -> bool {
+        self.machine_ms.abs_diff(other_ms) <= STEP_MAX_MS.unsigned_abs()
+    }
+
+    /// How far the machine's clock is ahead of the trusted time, while a leap lasts. It is negative if it is behind.
+    pub(super) fn leap_ms(self) -> Option<i64> {
+        (self.machine_ms != self.trusted_ms).then(|| self.machine_ms.saturating_sub(self.trusted_ms))
+    }
+
+    /// By how much the clock was wrong, if it has been put right in the last days.
+    pub(super) fn recent_error_ms(self) -> Option<i64> {
+        self.last_leap.filter(|leap| self.trusted_ms - leap.ended_ms < NOTICE_MS)?.error_ms
+    }
+
+    /// The time that documents get.
+    pub(super) fn now_ms(self) -> i64 {
+        if self.trusted_ms.saturating_sub(self.machine_ms) > LOST_FROM_MS { self.trusted_ms } else { self.machine_ms }
+    }
+
+    /// It is never after [`ClockTrust::now_ms`], or what has just been made would count as old.
+    pub(super) fn trusted_ms(self) -> i64 {
+        self.trusted_ms.min(self.now_ms())
+    }
+
+    /// Whether a stored time can only have come from a leap that has ended since.
+    pub(super) fn disowns(self, at_ms: i64) -> bool {
+        self.leap_ms().is_none() && self.last_leap.is_some() && at_ms > self.machine_ms + STEP_MAX_MS
+    }
+
+    /// Whether a restart would go differently than from `saved`.
+    pub(super) fn differs_from(self, saved: ClockTrust) -> bool {
+        self.last_leap != saved.last_leap
+            || self.leap_ms().is_some() != saved.leap_ms().is_some()
+            || self.machine_ms.abs_diff(saved.machine_ms) >= (10 * MINUTE_MS).unsigned_abs()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const NOON: i64 = 1_800_000_000_000;
+    const HOUR_MS: i64 = 60 * MINUTE_MS;
+    const A_MINUTE: Interval = Interval::Ran { passed_ms: MINUTE_MS };
+
+    fn started_at(machine_ms: i64) -> ClockTrust {
+        ClockTrust::first(NOON).after(Interval::Stopped, machine_ms)
+    }
+
+    #[test]
+    fn a_weekend_a_sleep_and_summer_time_are_no_leaps() {
+        let trust = ClockTrust::first(NOON);
+        for (interval, ahead_ms) in [
+            (Interval::Stopped, 3 * DAY_MS),
+            (Interval::Ran { passed_ms: 14 * HOUR_MS }, 14 * HOUR_MS),
+            (Interval::Booting { passed_ms: MINUTE_MS }, 14 * HOUR_MS),
+            (A_MINUTE, HOUR_MS),
+            (A_MINUTE, -HOUR_MS),
+        ] {
+            let after = trust.after(interval, NOON + ahead_ms);
+            assert_eq!((after.leap_ms(), after.trusted_ms()), (None, NOON + ahead_ms), "{interval:?}");
+        }
+    }
+
+    #[test]
+    fn a_leap_ahead_lasts_through_restarts_until_the_clock_is_put_right() {
+        for ahead_ms in [3 * HOUR_MS, DAY_MS, 31 * DAY_MS, 365 * DAY_MS] {
+            let leapt = ClockTrust::first(NOON).after(A_MINUTE, NOON + ahead_ms);
+            assert_eq!((leapt.now_ms(), leapt.trusted_ms()), (NOON + ahead_ms, NOON + MINUTE_MS));
+            let restarted = leapt.after(Interval::Stopped, NOON + ahead_ms + HOUR_MS);
+            assert_eq!(restarted.trusted_ms(), NOON + MINUTE_MS);
+
+            let corrected = restarted.after(A_MINUTE, NOON + HOUR_MS);
+            assert_eq!((corrected.leap_ms(), corrected.trusted_ms()), (None, NOON + HOUR_MS));
+            assert_eq!(corrected.recent_error_ms(), restarted.leap_ms());
+            assert!(corrected.disowns(NOON + ahead_ms) && !corrected.disowns(NOON));
+            assert_eq!(corrected.after(Interval::Stopped, NOON + 4 * DAY_MS).recent_error_ms(), None);
+        }
+    }
+
+    #[test]
+    fn a_timer_that_leaps_with_the_clock_is_not_believed() {
+        let leapt = ClockTrust::first(NOON).after(Interval::Ran { passed_ms: 365 * DAY_MS }, NOON + 365 * DAY_MS);
+        assert_eq!(leapt.trusted_ms(), NOON);
+    }
+
+    #[test]
+    fn a_month_away_needs_one_agreement_about_the_same_time() {
+        let back = started_at(NOON + 31 * DAY_MS);
+        assert_eq!(back.confirmed(NOON + 30 * DAY_MS), back);
+        let confirmed = back.confirmed(NOON + 31 * DAY_MS - MINUTE_MS);
+        assert_eq!((confirmed.trusted_ms(), confirmed.recent_error_ms()), (NOON + 31 * DAY_MS, None));
+        assert_eq!(confirmed.after(Interval::Stopped, NOON + 32 * DAY_MS).leap_ms(), None);
+    }
+
+    #[test]
+    fn a_lost_clock_is_replaced_and_one_that_is_a_little_behind_is_not() {
+        let lost = started_at(0).after(A_MINUTE, MINUTE_MS);
+        assert_eq!((lost.now_ms(), lost.trusted_ms()), (NOON + MINUTE_MS, NOON + MINUTE_MS));
+        let set_by_network = lost.after(Interval::Booting { passed_ms: MINUTE_MS }, NOON + 12 * HOUR_MS);
+        assert_eq!((set_by_network.leap_ms(), set_by_network.recent_error_ms()), (None, None));
+
+        let behind = started_at(NOON - 2 * DAY_MS);
+        assert_eq!(behind.leap_ms(), Some(-2 * DAY_MS));
+        assert_eq!((behind.now_ms(), behind.trusted_ms()), (NOON - 2 * DAY_MS, NOON - 2 * DAY_MS));
+    }
+}
