@@ -23,6 +23,7 @@ mod tokens;
 
 use std::time::Duration;
 
+use runtime::concerns::Concern;
 use link::requests::Question;
 use program::feature::{NodeContext, Registration};
 use program::recovery::FeatureRecovery;
@@ -45,6 +46,7 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
 
 /// The log keeps an entry for three years.
 const LOG_RETENTION_MS: i64 = 1_096 * 86_400_000;
+const TOKEN_CHECK_INTERVAL: Duration = Duration::from_secs(10);
 const PRUNE_INTERVAL: Duration = Duration::from_secs(3_600);
 
 /// Registers the feature at the head office, which also tells its stores who may sign in there. `access/sso` asks the
@@ -56,6 +58,7 @@ pub fn register(context: &mut NodeContext) -> Registration {
     sso::wire::route(&mut context.requests, party.clone(), offers.clone());
     offers.route(&mut context.requests);
     prune_changes(context);
+    watch_tokens(context);
     recovery::register(context);
     sso::setup::register_restore(context);
     context
@@ -69,12 +72,23 @@ pub fn register(context: &mut NodeContext) -> Registration {
 pub fn register_at_store(context: &mut NodeContext, upstream: ActorRef<Question>) -> Registration {
     let users = OfficeUsers::new(context.database.clone(), upstream);
     prune_changes(context);
+    watch_tokens(context);
     recovery::register(context);
     let followed = users.clone();
     context.tree.child(PeriodicTask::spec("access/users", Duration::ZERO, SYNC_INTERVAL, async move || {
         followed.follow().await
     }));
     Ok(Some(pages::pages(context, Some(users))))
+}
+
+/// `access/tokens` raises the alarm about tokens that run out.
+fn watch_tokens(context: &mut NodeContext) {
+    let reader = context.database.reader.clone();
+    let clock = context.clock.clone();
+    let concerns = context.tree.concerns();
+    context.tree.child(PeriodicTask::spec("access/tokens", Duration::ZERO, TOKEN_CHECK_INTERVAL, async move || {
+        tokens::describe_expiring(&reader, &clock).await.map(|names| concerns.set(Concern::TokenExpiring, names))
+    }));
 }
 
 /// `access/prune` deletes old entries of the log.

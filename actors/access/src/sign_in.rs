@@ -210,6 +210,10 @@ impl UserStore for PeopleTable {
         .boxed()
     }
 
+    fn token_expiry_ms(&self, token_hash: [u8; 32]) -> BoxFuture<'_, Result<Option<i64>, UserStoreError>> {
+        async move { Ok(tokens::expiry_ms(&self.database.reader, &token_hash).await?) }.boxed()
+    }
+
     fn open_session(
         &self,
         token_hash: [u8; 32],

@@ -3,10 +3,14 @@
 use db::database::Database;
 use db::{Executor, QueryExt, SelectExt};
 use migrations::access::api_token;
-use sea_orm::{DbErr, EntityTrait, IntoActiveModel, QueryOrder};
+use runtime::clock::Clock;
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder};
 use serde_json::Value;
 
 use crate::{account_changes, recovery};
+
+/// The alarm about a token begins so long before it expires, and ends as long after.
+const WARNING_MS: i64 = 14 * 86_400_000;
 
 pub(crate) async fn all(db: &dyn Executor) -> Result<Vec<api_token::Model>, DbErr> {
     api_token::Entity::find().order_by_asc(api_token::Column::Name).fetch_all(db).await
@@ -21,6 +25,23 @@ pub(crate) async fn find_unexpired(
     let select = "SELECT name, hash, role, stores, rights, issued_by, expires_ms FROM api_token \
                   WHERE hash = $1 AND expires_ms > $2";
     db::sql(select, [hash.into(), now_ms.into()]).fetch_row(db).await
+}
+
+/// Returns when the token with this hash expires, unless it was revoked or never issued.
+pub(crate) async fn expiry_ms(db: &dyn Executor, hash: &[u8]) -> Result<Option<i64>, DbErr> {
+    db::sql("SELECT expires_ms FROM api_token WHERE hash = $1", [hash.into()]).fetch_value(db).await
+}
+
+/// Names the tokens that are about to expire or have just done so, with their last days.
+pub(crate) async fn describe_expiring(db: &dyn Executor, clock: &Clock) -> Result<Option<String>, DbErr> {
+    let now_ms = Clock::system().now_ms();
+    let expiring = api_token::Entity::find()
+        .filter(api_token::Column::ExpiresMs.between(now_ms - WARNING_MS, now_ms + WARNING_MS))
+        .order_by_asc(api_token::Column::ExpiresMs)
+        .fetch_all(db)
+        .await?;
+    let names = expiring.iter().map(|token| format!("{}: {}", token.name, clock.local(token.expires_ms).date_naive()));
+    Ok((!expiring.is_empty()).then(|| Vec::from_iter(names).join(", ")))
 }
 
 /// `grant` describes the token in the log of changes.

@@ -74,7 +74,10 @@ pub enum FaultKind {
     BackupFailed,
     BackupOld,
     PasswordGuessing,
+    LicenceInvalid,
     CertificateExpiring,
+    LicenceExpiring,
+    TokenExpiring,
     DeliveryFailed,
     DocumentsUnsent,
     ShiftExpired,
@@ -99,7 +102,10 @@ impl FaultKind {
             | FaultKind::ClockLeapt
             | FaultKind::BackupFailed
             | FaultKind::PasswordGuessing
+            | FaultKind::LicenceInvalid
             | FaultKind::CertificateExpiring
+            | FaultKind::LicenceExpiring
+            | FaultKind::TokenExpiring
             | FaultKind::FiscalStorageExpiring
             | FaultKind::FiscalNeedsService
             | FaultKind::UpgradeStopped

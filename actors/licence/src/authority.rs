@@ -3,6 +3,8 @@
 
 use std::time::Duration;
 
+use tokio::sync::watch;
+use runtime::concerns::{Concern, Concerns};
 use link::apply::Peer;
 use link::requests::{RequestRefusal, Responder, require_store};
 use program::feature::{NodeContext, Registration};
@@ -10,6 +12,8 @@ use runtime::periodic_task::PeriodicTask;
 use runtime::spec::Strategy;
 use tokio::sync::{Semaphore, SemaphorePermit};
 
+use crate::reason::LicenceReason;
+use crate::grace::LicenceFault;
 use crate::authority_state::LicenceAuthority;
 use crate::check_in::{CheckIn, CheckInGrant, CheckInRpc};
 use crate::module_source::ModuleSource;
@@ -29,6 +33,8 @@ pub fn register(context: &mut NodeContext, modules: Option<ModuleSource>) -> Reg
     context.requests.route::<CheckInRpc>(CheckIns { authority: authority.clone(), permits });
     let pages = crate::pages::pages(authority.clone());
 
+    raise_alarms(&context.tree.concerns(), &authority.fault);
+
     let for_restores = authority.clone();
     context.restore_steps.redo(crate::registry::REDO, async move |licence| {
         Ok(for_restores.registry().await?.install_again(&licence).await?)
@@ -43,6 +49,29 @@ pub fn register(context: &mut NodeContext, modules: Option<ModuleSource>) -> Reg
     );
     context.tree.child(PeriodicTask::spec("licence/closed", REFRESH_INTERVAL, REFRESH_INTERVAL, drop_closed));
     Ok(Some(pages))
+}
+
+/// A banner is seen only by those who sign in. An alarm is also mailed, once before the end and once after it.
+fn raise_alarms(concerns: &Concerns, faults: &watch::Sender<Option<LicenceFault>>) {
+    for concern in [Concern::LicenceExpiring, Concern::LicenceInvalid] {
+        let faults = faults.subscribe();
+        concerns.watch(concern, move || {
+            let fault = faults.borrow().filter(|fault| concern_of(fault.reason) == Some(concern))?;
+            Some(match fault.days_left {
+                Some(days) => format!("{}; days left: {days}", fault.reason),
+                None => fault.reason.to_string(),
+            })
+        });
+    }
+}
+
+/// The other reasons never stop a till that is selling.
+fn concern_of(reason: LicenceReason) -> Option<Concern> {
+    match reason {
+        LicenceReason::Expiring => Some(Concern::LicenceExpiring),
+        LicenceReason::Expired | LicenceReason::Removed | LicenceReason::NoModule => Some(Concern::LicenceInvalid),
+        _ => None,
+    }
 }
 
 struct CheckIns {

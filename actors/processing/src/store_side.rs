@@ -127,7 +127,8 @@ impl RootClient {
             return Identification::Declined(Declined {
                 code: DeclineCode::UnknownCard,
                 available: None,
-                online: false,
+                // The head office has no such number either.
+                online: true,
             });
         }
         let online = self.fetch_customer(&number).await;

@@ -73,6 +73,8 @@ pub struct Reconciler {
     differences: Vec<String>,
     /// The time of the last contact; `None` if the connection has been lost since.
     last_contact: Option<Duration>,
+    /// How often it has not answered since the last contact.
+    missed_contacts: u32,
     clock_is_off: bool,
     failures: u32,
     retry_at: Option<Duration>,

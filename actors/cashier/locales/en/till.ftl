@@ -647,6 +647,7 @@ refusal-not-a-gift-card = this is not the number of a gift card
 refusal-load-not-returned = a sold gift card cannot be returned
 refusal-put-back-too-much = only { $amount } can be refunded this way
 refusal-unknown-card = the card is not known
+refusal-card-not-checked = the card cannot be checked while the head office is offline; it may be valid
 refusal-card-blocked = the card is blocked
 refusal-account-closed = the account is closed
 refusal-no-such-wallet = there is no such account on this card

@@ -657,6 +657,7 @@ refusal-not-a-gift-card = это не номер подарочной карты
 refusal-load-not-returned = проданная подарочная карта не возвращается
 refusal-put-back-too-much = так можно вернуть только { $amount }
 refusal-unknown-card = карта неизвестна
+refusal-card-not-checked = карту нельзя проверить без связи с офисом; возможно, она действует
 refusal-card-blocked = карта заблокирована
 refusal-account-closed = счёт закрыт
 refusal-no-such-wallet = на карте нет такого счёта

@@ -659,6 +659,7 @@ refusal-not-a-gift-card = це не номер подарункової карт
 refusal-load-not-returned = продана подарункова картка не повертається
 refusal-put-back-too-much = так можна повернути лише { $amount }
 refusal-unknown-card = картка невідома
+refusal-card-not-checked = картку не можна перевірити без зв’язку з офісом; можливо, вона чинна
 refusal-card-blocked = картку заблоковано
 refusal-account-closed = рахунок закрито
 refusal-no-such-wallet = на картці немає такого рахунку

@@ -252,7 +252,7 @@ pub(crate) fn account_summary(account: &CustomerAccount, texts: &ScreenTexts) ->
             Some(if customer.online { summary } else { format!("{summary} ?") })
         }
         Identification::Declined(decline) => {
-            let code = word_of(&decline.code).to_owned();
+            let code = decline.refusal_code().to_owned();
             let facts = ErrorDetails { amount: decline.available, ..ErrorDetails::default() };
             Some(texts.refusal(&UnreadError {
                 code,

@@ -22,6 +22,9 @@ pub enum Concern {
     DeliveryFailed,
     PasswordGuessing,
     CertificateExpiring,
+    LicenceInvalid,
+    LicenceExpiring,
+    TokenExpiring,
     ScaleSilent,
     UpgradeStopped,
 }

@@ -68,6 +68,8 @@ pub trait UserStore: Send + Sync + 'static {
     fn passes_second_factor<'a>(&'a self, name: &'a str, code: &'a str) -> BoxFuture<'a, Result<bool, UserStoreError>>;
     /// Whose token this is, if it was issued on the pages and has not expired.
     fn of_token(&self, token_hash: [u8; 32], now_ms: i64) -> BoxFuture<'_, Result<Option<Principal>, UserStoreError>>;
+    /// When this token expires or has expired, in Unix milliseconds, if it was issued on the pages.
+    fn token_expiry_ms(&self, token_hash: [u8; 32]) -> BoxFuture<'_, Result<Option<i64>, UserStoreError>>;
     fn open_session(
         &self,
         token_hash: [u8; 32],
@@ -225,7 +227,7 @@ impl Authenticator {
             let hash = hash_of(token);
             return match self.tokens.iter().find(|known| known.hash == hash) {
                 Some(known) => Ok(Some(Principal::new(known.name.clone(), known.role, known.stores.clone()))),
-                None => self.users.of_token(hash, Clock::system().now_ms()).await.map_err(HttpError::internal),
+                None => self.holder_of_token(hash).await,
             };
         }
 
@@ -234,6 +236,17 @@ impl Authenticator {
         let principal = self.users.of_session(hash_of(token.value()), now_ms).await.map_err(HttpError::internal)?;
         let store_choice = request.cookie(STORE_COOKIE).map(|cookie| cookie.value().to_owned());
         Ok(principal.map(|principal| Principal { language: Language::of(request), store_choice, ..principal }))
+    }
+
+    async fn holder_of_token(&self, hash: [u8; 32]) -> Result<Option<Principal>, HttpError> {
+        let now_ms = Clock::system().now_ms();
+        if let Some(principal) = self.users.of_token(hash, now_ms).await.map_err(HttpError::internal)? {
+            return Ok(Some(principal));
+        }
+        match self.users.token_expiry_ms(hash).await.map_err(HttpError::internal)? {
+            Some(expiry_ms) if expiry_ms <= now_ms => Err(HttpError::token_expired(expiry_ms)),
+            _ => Ok(None),
+        }
     }
 
     pub(crate) fn has_session(&self, request: &HttpRequest) -> bool {

@@ -89,6 +89,13 @@ impl HttpError {
         }
     }
 
+    /// It has the code of [`HttpError::sign_in_needed`], which programs already expect.
+    pub(crate) fn token_expired(expiry_ms: i64) -> HttpError {
+        let day = chrono::DateTime::from_timestamp_millis(expiry_ms).unwrap_or_default().date_naive();
+        let refusal = HttpError::new(StatusCode::UNAUTHORIZED, "OS-1001", "");
+        HttpError { key: Some("refusal-token-expired"), args: vec![("day", day.to_string())], ..refusal }.with_english_text()
+    }
+
     pub fn right_missing(principal: &Principal, right: Right) -> HttpError {
         let args = vec![("name", principal.name.clone())];
         let refusal = HttpError::new(StatusCode::FORBIDDEN, "OS-1002", "");

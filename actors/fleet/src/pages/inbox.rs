@@ -46,17 +46,17 @@ fn entry(page: &Page<(), Fleet>, now: &FleetNow, fault: &UnattendedFault) -> Inb
     let silent_since_ms = now.node(&fault.node).and_then(|node| node.silent_since_ms);
     let silence =
         silent_since_ms.map(|since_ms| l10n.tr_with("inbox-silent", [("time", l10n.ago(since_ms, now_ms()).into())]));
-    // The details of the other faults are technical, and in English.
-    let scales = now
+    // These details are names. Those of the other faults are technical, and in English.
+    let names = now
         .node(&fault.node)
-        .filter(|_| fault.kind == FaultKind::ScaleSilent)
+        .filter(|_| matches!(fault.kind, FaultKind::ScaleSilent | FaultKind::TokenExpiring))
         .and_then(|node| node.report.as_ref()?.concerns.get(fault.kind.name()))
         .map_or("", String::as_str);
     InboxEntry {
         tone: if fault.is_alarm { StatusTone::Bad } else { StatusTone::Warning },
         icon: icon_of(fault.kind),
         title: l10n.word(fault.kind.name()),
-        place: dotted(&[&node_title(l10n, &now.directory, &fault.node), &silence.unwrap_or_default(), scales]),
+        place: dotted(&[&node_title(l10n, &now.directory, &fault.node), &silence.unwrap_or_default(), names]),
         advice: l10n.tr(&format!("advice-{}", fault.kind.name().replace('_', "-"))),
         action: remedy(page, fault.kind)
             .or_else(|| Some(PageLink::new(l10n.tr("inbox-details"), address(NODE, &fault.node)))),
@@ -67,6 +67,7 @@ fn entry(page: &Page<(), Fleet>, now: &FleetNow, fault: &UnattendedFault) -> Inb
 fn remedy(page: &Page<(), Fleet>, kind: FaultKind) -> Option<PageLink> {
     let (label, path) = match kind {
         FaultKind::ClockDoubted => ("clock-check", CLOCK),
+        FaultKind::LicenceInvalid | FaultKind::LicenceExpiring => ("inbox-details", "/licence"),
         _ => return None,
     };
     page.leads_to(path).then(|| PageLink::new(page.tr(label), path))

@@ -10,6 +10,9 @@ use super::{
 };
 use crate::plan::{ArticleDigest, digest};
 
+/// One lost answer is no reason to load a scale again.
+const AWAY_AFTER_MISSES: u32 = 2;
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StepOutcome {
     Greeted {
@@ -116,6 +119,7 @@ impl Reconciler {
     fn on_contact(&mut self, status: &LabelScaleStatus, now: Duration) -> Vec<ContentsChange> {
         let has_reconnected = !self.has_contact();
         self.last_contact = Some(now);
+        let was_away = std::mem::take(&mut self.missed_contacts) >= AWAY_AFTER_MISSES;
 
         let known = &self.known;
         let confirmed_plus = || known.items.iter().filter(|(_, digest)| digest.is_some()).map(|(plu, _)| *plu);
@@ -127,6 +131,10 @@ impl Reconciler {
             return vec![ContentsChange::AllUnknown];
         }
 
+        if was_away && !self.reads_back && known.begun {
+            // It may be another scale now, and it cannot say what it has.
+            return vec![ContentsChange::Unknown(known.items.keys().copied().collect())];
+        }
         if has_reconnected && self.reads_back {
             let step = (confirmed_plus().count() / PROBES).max(1);
             let probes: Vec<u32> = confirmed_plus().step_by(step).take(PROBES).collect();
@@ -233,6 +241,7 @@ impl Reconciler {
         self.failure = Some(error.to_string());
         if matches!(error, LabelScaleError::Offline { .. } | LabelScaleError::NoAnswer) {
             self.last_contact = None;
+            self.missed_contacts = self.missed_contacts.saturating_add(1);
         }
     }
 }

@@ -428,21 +428,26 @@ fn a_scale_that_refuses_everything_fails_and_is_not_taken_for_right() {
 
 #[test]
 fn another_device_at_the_address_is_noticed_when_it_is_met() {
-    let mut world = World::new(1, false);
-    world.happens(Event::Want((1..=9).map(|plu| (plu, 100)).collect()));
-    for _ in 0..9 {
-        world.step(Fate::Good);
+    for (read_back, misses) in [(true, 1), (false, 2)] {
+        let mut world = World::new(1, false);
+        world.happens(Event::Want((1..=9).map(|plu| (plu, 100)).collect()));
+        world.machine.want(world.wanted.clone(), &ScaleCapabilities { read_back, ..ABILITIES });
+        for _ in 0..9 {
+            world.step(Fate::Good);
+        }
+        assert!(world.machine.is_equal());
+        // The line is lost, and the spare one that stands there then is empty.
+        for _ in 0..misses {
+            world.now += Duration::from_secs(60);
+            world.step(Fate::Breaks { done: 0, one_more: false });
+        }
+        world.happens(Event::Emptied);
+        for _ in 0..20 {
+            world.step(Fate::Good);
+        }
+        assert_eq!(world.scale.len(), 9, "it reads back: {read_back}");
+        assert!(world.machine.is_equal());
     }
-    assert!(world.machine.is_equal());
-    // The line is lost, and the spare one that stands there then is empty.
-    world.now += Duration::from_secs(60);
-    world.step(Fate::Breaks { done: 0, one_more: false });
-    world.happens(Event::Emptied);
-    for _ in 0..20 {
-        world.step(Fate::Good);
-    }
-    assert_eq!(world.scale.len(), 9);
-    assert!(world.machine.is_equal());
 }
 
 #[test]

@@ -235,7 +235,8 @@ fn last_chars(number: &str) -> String {
 
 /// Returns the processing centre's decline as an error, with the available amount.
 pub(crate) fn declined(decline: &Declined) -> TillError {
-    let mut text = decline.code.to_string();
+    let mut text =
+        if decline.is_unchecked_card() { "the card cannot be checked now".to_owned() } else { decline.code.to_string() };
     if let Some(available) = decline.available {
         text.push_str(&format!(": {available} can be taken"));
     }
@@ -243,5 +244,5 @@ pub(crate) fn declined(decline: &Declined) -> TillError {
         text.push_str(" (the head office was not asked)");
     }
     let facts = Box::new(ErrorDetails { amount: decline.available, ..ErrorDetails::default() });
-    TillError::Refused { code: word_of(&decline.code).to_owned(), text, facts }
+    TillError::Refused { code: decline.refusal_code().to_owned(), text, facts }
 }

@@ -157,6 +157,18 @@ pub struct Declined {
     pub online: bool,
 }
 
+impl Declined {
+    /// A store has not seen every card, so only the head office can say that one does not exist.
+    pub fn is_unchecked_card(&self) -> bool {
+        self.code == DeclineCode::UnknownCard && !self.online
+    }
+
+    /// Returns the code of the refusal at a till.
+    pub fn refusal_code(&self) -> &'static str {
+        if self.is_unchecked_card() { "card_not_checked" } else { domain::word::word_of(&self.code) }
+    }
+}
+
 /// Codes are shown, translated and expected by scripts: never renamed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, thiserror::Error)]
 #[serde(rename_all = "snake_case")]

@@ -67,6 +67,7 @@ rows-cut = Only the first { $rows } rows are shown; the files have all.
 
 ## Refusals, by their codes
 refusal-os-1001 = Sign in first: this address needs a session or a token.
+refusal-token-expired = This token expired on { $day }. Ask an administrator for a new one.
 refusal-os-1002 = { $name } may not do this: the right "{ $right }" is missing. Ask an administrator for it.
 refusal-os-1003 = The name or the password is wrong.
 refusal-os-1004 = Too many wrong passwords: wait { $wait } s and try again.

@@ -30,6 +30,10 @@ impl UserStore for Nobody {
         Box::pin(async { Ok(None) })
     }
 
+    fn token_expiry_ms(&self, _: [u8; 32]) -> BoxFuture<'_, Result<Option<i64>, UserStoreError>> {
+        Box::pin(async { Ok(None) })
+    }
+
     fn find<'a>(&'a self, _: &'a str) -> BoxFuture<'a, Result<Vec<User>, UserStoreError>> {
         Box::pin(ready(Ok(Vec::new())))
     }
