@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use clap::Subcommand;
 use demo::replay;
-use machine::settings;
+use machine::{settings, users};
 use messages::v1::licence::Product;
 use program::commands::{RunCommand, one_of};
 use web::texts::Language;
@@ -62,6 +62,9 @@ pub(crate) enum MachineCommand {
     Node(nodes::StoreNodeArgs),
     /// Pair, list and revoke the touch screens of this machine's tills. It needs no server.
     Screen(screens::ScreenArgs),
+    /// Manage who may sign in to this machine's pages. `user add admin` gives the owner a new password.
+    #[command(subcommand)]
+    User(users::UserCommand<users::MachineUsers>),
     /// Copy the databases of this machine while it runs. `backup verify FOLDER` checks a copy.
     Backup(backup::StoreBackupArgs),
     /// Restore a copy while this machine's nodes are stopped.
@@ -90,6 +93,7 @@ impl RunCommand for MachineCommand {
             MachineCommand::Enrol(command) => enrol::run(command).await,
             MachineCommand::Node(command) => nodes::run(command).await,
             MachineCommand::Screen(command) => screens::run(command),
+            MachineCommand::User(command) => users::run(command).await,
             MachineCommand::Backup(command) => backup::back_up(command).await,
             MachineCommand::Restore(command) => backup::restore(command).await,
             MachineCommand::Report(command) => machine::reports::print(command).await,

@@ -1,9 +1,10 @@
 //! The feature's commands.
 
-mod users;
+pub mod users;
 
 use std::process::ExitCode;
 
+use program::hq_location::HqLocation;
 use clap::Subcommand;
 use program::commands::RunCommand;
 
@@ -11,7 +12,7 @@ use program::commands::RunCommand;
 pub enum AccessCommand {
     /// Manage who may sign in to the pages.
     #[command(subcommand)]
-    User(users::UserCommand),
+    User(users::UserCommand<HqLocation>),
 }
 
 impl RunCommand for AccessCommand {

@@ -28,6 +28,7 @@ pub mod touch;
 pub mod training;
 pub mod tree;
 pub mod upgrading;
+pub mod users;
 pub mod window;
 
 pub use hq_node::rights;

@@ -1,6 +1,7 @@
-//! `hq-node user`: who may sign in to the pages.
+//! The command `user` of both programs: who may sign in to the pages.
 
-use clap::Subcommand;
+use clap::{Args, Subcommand};
+use db::database::Database;
 use domain::ids::StoreId;
 use program::hq_location::HqLocation;
 use web::password;
@@ -8,13 +9,29 @@ use web::rights::{Role, StoreScope};
 
 use crate::{account_changes, people, sign_in};
 
+/// The flags of a command that say whose users are meant.
+pub trait UserLocation: Args {
+    fn open_users(&self) -> impl Future<Output = anyhow::Result<UserDatabase>>;
+}
+
+pub enum UserDatabase {
+    HeadOffice(Database),
+    StoreServer(Database),
+}
+
+impl UserLocation for HqLocation {
+    async fn open_users(&self) -> anyhow::Result<UserDatabase> {
+        Ok(UserDatabase::HeadOffice(self.open().await?))
+    }
+}
+
 #[derive(Debug, Subcommand)]
-pub enum UserCommand {
+pub enum UserCommand<L: UserLocation> {
     /// Add a person or change one; their open sessions end. Without --password one is generated and printed.
     Add {
         name: String,
         /// hq_analyst, hq_admin, operator, store_admin, shop, waiter or storekeeper. If omitted, an existing person
-        /// keeps theirs and a new one is an hq_analyst.
+        /// keeps theirs; a new one is an hq_analyst, or at a store server a store_admin.
         #[arg(long)]
         role: Option<Role>,
         /// A store to which the person's rights are limited; repeat it for several. If omitted, an existing person
@@ -31,12 +48,12 @@ pub enum UserCommand {
         #[arg(long, env = "OPENSTORE_PASSWORD", hide_env_values = true)]
         password: Option<String>,
         #[command(flatten)]
-        at: HqLocation,
+        at: L,
     },
     /// List everybody.
     List {
         #[command(flatten)]
-        at: HqLocation,
+        at: L,
     },
 }
 
@@ -44,10 +61,13 @@ fn describe_role(role: &str, stores: &StoreScope) -> String {
     if stores.is_all() { role.to_owned() } else { format!("{role} of {stores}") }
 }
 
-pub(super) async fn run(command: UserCommand) -> anyhow::Result<()> {
+pub async fn run<L: UserLocation>(command: UserCommand<L>) -> anyhow::Result<()> {
     match command {
         UserCommand::Add { name, role, stores, all_stores, no_second_factor, password, at } => {
-            let database = at.open().await?;
+            let (database, is_office) = match at.open_users().await? {
+                UserDatabase::HeadOffice(database) => (database, true),
+                UserDatabase::StoreServer(database) => (database, false),
+            };
             let generated = if password.is_none() { Some(password::random()) } else { None };
             let secret = password.or(generated.clone()).unwrap_or_default();
 
@@ -59,7 +79,8 @@ pub(super) async fn run(command: UserCommand) -> anyhow::Result<()> {
             let role = match (role, &existing) {
                 (Some(role), _) => role,
                 (None, Some(existing)) => existing.role.parse().map_err(|error| anyhow::anyhow!("{error}"))?,
-                (None, None) => Role::HqAnalyst,
+                (None, None) if is_office => Role::HqAnalyst,
+                (None, None) => Role::StoreAdmin,
             };
             let stores = match existing {
                 Some(existing) if stores.is_empty() && !all_stores => people::stores_of(&existing)?,
@@ -71,7 +92,7 @@ pub(super) async fn run(command: UserCommand) -> anyhow::Result<()> {
                 account_changes::set_second_factor(&database, "", name.trim(), None).await?;
             }
 
-            if role == Role::StoreAdmin && stores.is_all() && !all_stores {
+            if is_office && role == Role::StoreAdmin && stores.is_all() && !all_stores {
                 eprintln!("{name} administers ALL stores: use --store CODE to limit that");
             }
             let role = describe_role(role.as_str(), &stores);
@@ -82,7 +103,7 @@ pub(super) async fn run(command: UserCommand) -> anyhow::Result<()> {
             Ok(database.close().await?)
         }
         UserCommand::List { at } => {
-            let database = at.open().await?;
+            let (UserDatabase::HeadOffice(database) | UserDatabase::StoreServer(database)) = at.open_users().await?;
             for person in people::all(&database.reader).await? {
                 let role = describe_role(&person.role, &people::stores_of(&person)?);
                 println!("{}  {role}{}", person.name, if person.enabled { "" } else { "  (may not sign in)" });

@@ -94,6 +94,8 @@ bad-period = it must be later than the beginning
 bad-year = the year must be between 2000 and 2999
 ## Second factor
 sign-in-trust = Certificate warning? Connect this device
+sign-in-forgotten = Forgot your password?
+sign-in-forgotten-help = An administrator can set a new one. If you are the only one, run "store-node user add NAME" in the shop's folder on its computer, or "hq-node user add NAME" at a head office.
 sign-in-second = I use an authenticator app
 sign-in-code = Code from the app
 sign-in-code-or-recovery = Code from the app, or a recovery code

@@ -98,6 +98,8 @@ bad-period = має бути пізніше за початок
 bad-year = рік має бути від 2000 до 2999
 ## Second factor
 sign-in-trust = Попередження про сертифікат? Підключіть цей пристрій
+sign-in-forgotten = Забули пароль?
+sign-in-forgotten-help = Новий може задати адміністратор. Якщо ви єдиний, виконайте «store-node user add ІМ’Я» в теці магазину на його комп’ютері або «hq-node user add ІМ’Я» в офісі.
 sign-in-second = У мене є застосунок-автентифікатор
 sign-in-code = Код із застосунку
 sign-in-code-or-recovery = Код із застосунку або резервний код
