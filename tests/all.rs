@@ -8,6 +8,7 @@ mod features;
 mod hosts;
 mod licensing;
 mod managing;
+mod mishaps;
 mod outages;
 mod own_goods;
 mod parsers;

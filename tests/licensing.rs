@@ -188,6 +188,8 @@ fn clocks_set_back_400_days_and_old_files_extend_nothing() {
         till.heartbeat().await;
         till.shows(Some(("expired", Refused)));
         assert_eq!(store.agent.fault().unwrap().stage, GraceStage::Refused);
+        let alarm = async || chain.hq.node().concerns().current().remove(&runtime::concerns::Concern::LicenceInvalid);
+        assert!(sandbox::until("the alarm", alarm).await.contains("expired"));
         let older = chain.registry().install(&signed(&terms(1, 9))).await.unwrap_err();
         assert_eq!(older.to_string(), LicenceReason::Older.to_string());
         till.open(MANAGER).await.unwrap();

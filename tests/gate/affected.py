@@ -19,7 +19,7 @@ SCRIPT_SUFFIXES = {".js", ".mjs", ".py"}
 EXAMPLE_FOLDERS = {"docs", "deploy"}
 # These journeys of tests/all.rs need several features, but are mainly about one crate.
 JOURNEYS_OF = {
-    "backups": ("restoring",),
+    "backups": ("mishaps", "restoring"),
     "cashier": ("screens", "touch"),
     "demo": ("demo", "schemes"),
     "exchange": ("partner_goods", "poslog", "set_retail"),

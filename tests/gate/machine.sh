@@ -9,6 +9,7 @@ programs=(
     "nats-server nats-server"
     "tmux tmux"
     "zstd zstd"
+    "age age"
     "python3 python3"
     "openssl openssl"
     "curl curl"

@@ -215,7 +215,8 @@ fn the_page_makes_and_rotates_backups_and_a_failure_raises_an_alarm() {
             names.push(office.json("/api/v1/backups").await["backups"][0]["folder"].take());
             assert!(names.len() < 1_000, "{names:?}");
         }
-        assert_eq!(std::fs::read_dir(&disk).unwrap().count(), 1);
+        let is_backup = |entry: &std::fs::DirEntry| entry.path().is_dir();
+        assert_eq!(std::fs::read_dir(&disk).unwrap().flatten().filter(is_backup).count(), 1);
         std::fs::remove_dir_all(&disk).unwrap();
         assert!(office.post("/backups", &[("do", "back_up")]).await.unwrap_err().contains("does not exist"));
         shows(office, "/api/v1/alarms", "backup_failed").await;

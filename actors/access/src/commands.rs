@@ -4,9 +4,9 @@ pub mod users;
 
 use std::process::ExitCode;
 
-use program::hq_location::HqLocation;
 use clap::Subcommand;
 use program::commands::RunCommand;
+use program::hq_location::HqLocation;
 
 #[derive(Debug, Subcommand)]
 pub enum AccessCommand {

@@ -23,10 +23,10 @@ mod tokens;
 
 use std::time::Duration;
 
-use runtime::concerns::Concern;
 use link::requests::Question;
 use program::feature::{NodeContext, Registration};
 use program::recovery::FeatureRecovery;
+use runtime::concerns::Concern;
 use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
 use runtime::spec::Strategy;

@@ -5,7 +5,6 @@
 
 use std::time::Duration;
 
-use runtime::clock::{Clock, TrustedTime};
 use anyhow::{Context, anyhow};
 use data_encoding::BASE64;
 use db::database::Database;
@@ -15,6 +14,7 @@ use link::notifier::Notifier;
 use migrations::backups::{trail_batch, trail_head};
 use migrations::shared::trail_action;
 use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
+use runtime::clock::{Clock, TrustedTime};
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
 use sea_orm::sea_query::Expr;

@@ -14,7 +14,8 @@ use crate::machine::{BackupMachine, HEAD_OFFICE, NodeData, NodeKind};
 use crate::manifest::VerifiedBackup;
 pub use crate::restoring::WholeTill;
 use crate::restoring::{self, SalvageSummary};
-use crate::{TEXTS, manifest, pages};
+use crate::unpacked::EncryptedBackupArgs;
+use crate::{TEXTS, manifest, pages, unpacked};
 
 #[derive(Debug, Args)]
 pub struct BackupArgs {
@@ -25,13 +26,25 @@ pub struct BackupArgs {
     /// Include a database on PostgreSQL, with the program pg_dump.
     #[arg(long)]
     pub pg_dump: bool,
+    #[command(flatten)]
+    pub encrypted: EncryptedBackupArgs,
 }
 
 impl BackupArgs {
-    /// `machine` is not called for `verify`, which needs no settings.
+    /// `machine` may fail for `verify`, which takes only the recovery key from it.
     pub async fn run(self, machine: impl FnOnce() -> anyhow::Result<BackupMachine>) -> anyhow::Result<String> {
         match (self.to == Path::new("verify"), &self.backup) {
-            (true, Some(backup)) => verify(backup).await,
+            (true, Some(backup)) => {
+                let key_folder = machine().ok().map(|machine| machine.main_folder());
+                let scratch = std::env::temp_dir().join(format!("openstore-verify-{:x}", rand::random::<u64>()));
+                let unpacked = self.encrypted.unpack(backup, key_folder.as_deref(), &scratch).await;
+                let report = match unpacked {
+                    Ok(unpacked) => verify(unpacked.as_ref().map_or(backup, |copy| copy.folder()), backup).await,
+                    Err(error) => Err(error),
+                };
+                std::fs::remove_dir(scratch).ok();
+                report
+            }
             (true, None) => {
                 anyhow::bail!("name the backup to verify. To make one in a folder of this name, write ./verify")
             }
@@ -68,14 +81,15 @@ async fn back_up(machine: &BackupMachine, to: &Path, postgres: PostgresHandling)
     Ok(report)
 }
 
-async fn verify(backup: &Path) -> anyhow::Result<String> {
-    let verified = manifest::verify(backup).await?;
+/// `backup` is how the operator has named what is in `folder`.
+async fn verify(folder: &Path, backup: &Path) -> anyhow::Result<String> {
+    let verified = manifest::verify(folder).await?;
     let about = match &verified.label {
         Some(label) => format!("of \"{}\" from {}", label.names(), time(label.at_ms)),
         None => "of an earlier release, which wrote no hashes; sizes and databases were checked".to_owned(),
     };
     let files = count_files(&verified);
-    let lacking = verified.nodes_without_database(backup).join(", ");
+    let lacking = verified.nodes_without_database(folder).join(", ");
     if !lacking.is_empty() {
         return Ok(format!(
             "{} has {files} {about}, undamaged, but NO DATABASE of \"{lacking}\": that is on PostgreSQL, and needs \
@@ -94,7 +108,8 @@ pub async fn run_restore(
     rights: &RightRegistry,
 ) -> anyhow::Result<String> {
     let restored = restoring::restore(machine, from, whole_till).await?;
-    let mut lines = vec![format!("restored {} from {}", machine.data.display(), from.display())];
+    let source = if from.ends_with(unpacked::FOLDER) { "an encrypted backup".into() } else { from.to_string_lossy() };
+    let mut lines = vec![format!("restored {} from {source}", machine.data.display())];
     lines.extend(restored.replaced_folder.map(|folder| format!("the replaced files are in {}", folder.display())));
     lines.push(format!("the backup is from {}", time(restored.backup_ms)));
 
@@ -125,7 +140,11 @@ pub async fn run_restore(
 }
 
 fn postgres_instruction(node: &NodeData, database: &Location, from: &Path) -> String {
-    let dump = from.join(dump_file(node));
+    let mut dump = from.join(dump_file(node));
+    // An unpacked backup is about to be deleted.
+    if from.ends_with(unpacked::FOLDER) && std::fs::rename(&dump, from.with_file_name(dump_file(node))).is_ok() {
+        dump = from.with_file_name(dump_file(node));
+    }
     let source = if dump.exists() { dump.display().to_string() } else { "your own dump or archive".to_owned() };
     let then = if node.name == HEAD_OFFICE { ", then run `hq-node accounts restored`" } else { "" };
     format!(

@@ -13,7 +13,7 @@ use db::database::Location;
 use program::recovery::RESTORED_FILE;
 use tokio::task::spawn_blocking;
 
-use crate::machine::{BackupMachine, NodeData, RELEASES_FOLDER, REPLACED_PREFIX, SETTINGS_FOLDER};
+use crate::machine::{BackupMachine, NodeData, RELEASES_FOLDER, REPLACED_PREFIX};
 use crate::manifest::{self, BackupLabel, HASHES_FILE, LABEL_FILE, LIST_FILE, VerifiedBackup, is_database, sha256};
 use crate::schedule::DEFAULT_FOLDER;
 
@@ -32,7 +32,7 @@ pub(crate) enum PostgresHandling {
 /// `node.state` and `.seen` are how a node notices a restore. The keys of devices never leave their till, and a
 /// restore must not let a revoked screen in again.
 fn is_left_out(name: &str) -> bool {
-    let ends = [".sqlite-wal", ".sqlite-shm", ".lock", ".seen", ".new", ".log", ".log.1", BEFORE_UPGRADE];
+    let ends = [".sqlite-wal", ".sqlite-shm", ".lock", ".seen", ".new", ".log", ".log.1", ".pg_dump", BEFORE_UPGRADE];
     ends.iter().any(|end| name.ends_with(end))
         || ["node.state", "ballast", "training", "exchange-spool", "lost+found", RESTORED_FILE].contains(&name)
         || ["device-keys.json", "paired-screens"].contains(&name)
@@ -110,6 +110,52 @@ pub(crate) fn dump_file(node: &NodeData) -> PathBuf {
     PathBuf::from(node.file.file_name().unwrap_or_default()).with_extension("pg_dump")
 }
 
+/// Lists what a backup that begins now must have. Paths are relative to the data folder.
+pub(crate) struct BackupContents {
+    pub(crate) nodes: Vec<NodeData>,
+    /// They must be read in this order (BA-4).
+    pub(crate) databases: Vec<PathBuf>,
+    pub(crate) others: Vec<PathBuf>,
+    pub(crate) label: BackupLabel,
+}
+
+impl BackupContents {
+    pub(crate) async fn of(machine: &BackupMachine) -> anyhow::Result<BackupContents> {
+        let at_ms = crate::now_ms();
+        let data = machine.data.clone();
+        let files = spawn_blocking(move || files(&data)).await??;
+        let has_data = |node: &&NodeData| match node.location() {
+            Some(Location::Postgres(_)) => machine.data.join(node.folder()).join(link::trust::FOLDER).is_dir(),
+            _ => files.contains(&node.file),
+        };
+        let nodes = Vec::from_iter(machine.nodes.iter().filter(has_data).cloned());
+        ensure!(
+            !nodes.is_empty(),
+            "{} has no data of \"{}\": name its settings with --config",
+            machine.data.display(),
+            machine.name()
+        );
+
+        let (mut databases, others): (Vec<_>, Vec<_>) = files.into_iter().partition(|file| is_database(file));
+        databases.sort_by_key(|file| !nodes.iter().any(|node| node.file == *file && node.location().is_some()));
+        let folders = nodes.iter().map(|node| (node.name.clone(), node.folder().to_owned())).collect();
+        let label = BackupLabel { nodes: folders, at_ms, bytes: 0, software: link::requests::SOFTWARE.to_owned() };
+        Ok(BackupContents { nodes, databases, others, label })
+    }
+}
+
+/// Dumps the databases that are on PostgreSQL into the folder `to`, and returns the names of the dumps.
+pub(crate) async fn dump_all(nodes: &[NodeData], to: &Path) -> anyhow::Result<Vec<PathBuf>> {
+    let mut dumps = Vec::new();
+    for node in nodes {
+        if let Some(Location::Postgres(url)) = node.location() {
+            dump(url, &to.join(dump_file(node))).await?;
+            dumps.push(dump_file(node));
+        }
+    }
+    Ok(dumps)
+}
+
 /// Copies the machine's data into a new or empty folder, and verifies the copy.
 pub(crate) async fn back_up(
     machine: &BackupMachine,
@@ -119,50 +165,23 @@ pub(crate) async fn back_up(
     let is_in_use = fs::read_dir(to).is_ok_and(|mut entries| entries.next().is_some());
     ensure!(!is_in_use, "{} is not empty: choose another folder", to.display());
 
-    let at_ms = crate::now_ms();
-    let data = machine.data.clone();
-    let files = spawn_blocking(move || files(&data)).await??;
-    let has_data = |node: &&NodeData| match node.location() {
-        Some(Location::Postgres(_)) => machine.data.join(node.folder()).join(link::trust::FOLDER).is_dir(),
-        _ => files.contains(&node.file),
-    };
-    let nodes = Vec::from_iter(machine.nodes.iter().filter(has_data));
-    ensure!(
-        !nodes.is_empty(),
-        "{} has no data of \"{}\": name its settings with --config",
-        machine.data.display(),
-        machine.name()
-    );
+    let BackupContents { nodes, databases, others, label } = BackupContents::of(machine).await?;
     make_private_folder(to)?;
     // A memory stick's file system has no modes to set.
     fs::set_permissions(to, fs::Permissions::from_mode(0o700)).ok();
 
-    let mut extras = Vec::new();
-    for node in &nodes {
-        if postgres == PostgresHandling::Dumped
-            && let Some(Location::Postgres(url)) = node.location()
-        {
-            dump(url, &to.join(dump_file(node))).await?;
-            extras.push(dump_file(node));
-        }
-    }
-
-    let (mut databases, others): (Vec<_>, Vec<_>) = files.into_iter().partition(|file| is_database(file));
-    // The servers' main databases are copied first (BA-4).
-    databases.sort_by_key(|file| !nodes.iter().any(|node| node.file == *file && node.location().is_some()));
+    let mut extras = if postgres == PostgresHandling::Dumped { dump_all(&nodes, to).await? } else { Vec::new() };
     for file in &databases {
         let from = machine.data.join(file);
         snapshot(&from, &to.join(file)).await.with_context(|| format!("{} cannot be copied", from.display()))?;
     }
     for settings in &machine.settings_files {
-        let copy = Path::new(SETTINGS_FOLDER).join(settings.name);
+        let copy = settings.path_in_backup();
         if copy_privately(&settings.path, &to.join(&copy))? {
             extras.push(copy);
         }
     }
 
-    let nodes = nodes.iter().map(|node| (node.name.clone(), node.folder().to_owned())).collect();
-    let label = BackupLabel { nodes, at_ms, bytes: 0, software: link::requests::SOFTWARE.to_owned() };
     let mut draft = BackupDraft { folder: to.to_owned(), label, listed: databases, extras };
     let data = machine.data.clone();
     let finish = move || {
@@ -206,16 +225,16 @@ async fn dump(url: &str, to: &Path) -> anyhow::Result<()> {
 }
 
 /// A backup that has its files and lacks its manifest.
-struct BackupDraft {
-    folder: PathBuf,
-    label: BackupLabel,
+pub(crate) struct BackupDraft {
+    pub(crate) folder: PathBuf,
+    pub(crate) label: BackupLabel,
     /// A restore copies these files into the data folder.
-    listed: Vec<PathBuf>,
-    extras: Vec<PathBuf>,
+    pub(crate) listed: Vec<PathBuf>,
+    pub(crate) extras: Vec<PathBuf>,
 }
 
 impl BackupDraft {
-    fn finish(self) -> anyhow::Result<()> {
+    pub(crate) fn finish(self) -> anyhow::Result<()> {
         let BackupDraft { folder, mut label, listed, extras } = self;
         let size = |file: &PathBuf| fs::metadata(folder.join(file)).map(|found| found.len());
         let write =

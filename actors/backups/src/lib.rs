@@ -14,16 +14,21 @@
 mod batches;
 pub mod commands;
 mod copying;
+mod disk;
 mod keeping;
 mod losses;
 pub mod machine;
 mod manifest;
 mod pages;
+mod plain_copies;
 mod receipts;
 mod recovering;
+pub mod repository;
 mod restoring;
 pub mod schedule;
 mod scheduler;
+mod setup;
+pub mod unpacked;
 
 use std::sync::{Arc, LazyLock};
 

@@ -56,6 +56,12 @@ pub struct SettingsFile {
     pub path: PathBuf,
 }
 
+impl SettingsFile {
+    pub(crate) fn path_in_backup(&self) -> PathBuf {
+        Path::new(SETTINGS_FOLDER).join(self.name)
+    }
+}
+
 pub const SETTINGS_FOLDER: &str = "SETTINGS";
 
 #[derive(Clone, Debug)]

@@ -167,6 +167,6 @@ fn verify_hashes(backup: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn is_inside(file: &Path) -> bool {
+pub(crate) fn is_inside(file: &Path) -> bool {
     file.components().all(|part| matches!(part, Component::Normal(_)))
 }

@@ -1,6 +1,8 @@
 //! The page Backups: what the last restore has lost, the backups that there are, and their schedule.
 
 mod api;
+mod inbox;
+mod place;
 mod restores;
 mod scheduling;
 
@@ -25,6 +27,8 @@ use crate::machine::RunningServer;
 use crate::scheduler::BackupScheduler;
 
 pub(crate) const PATH: &str = "/backups";
+const PLACE: &str = "/backups/place";
+const KEY: &str = "/backups/key";
 /// The administrators of both kinds of server have it, and the lists name users.
 const RIGHT: Right = ManageUsers;
 const MENU: [MenuItem; 1] =
@@ -53,6 +57,7 @@ struct BackupsForm {
 enum BackupsAction {
     Review,
     BackUp,
+    Rehearse,
     Save,
     #[serde(other)]
     Unknown,
@@ -80,7 +85,7 @@ impl AppState for BackupsState {
 }
 
 pub(crate) fn pages(backups: BackupsState) -> Pages {
-    let pages = Pages::new(&MENU, routes, backups.clone());
+    let pages = Pages::new(&MENU, routes, backups.clone()).contributes(inbox::contribute);
     pages.banner(move |l10n, principal| {
         let is_shown = principal.may(RIGHT)
             && principal.stores.is_all()
@@ -96,7 +101,14 @@ pub(crate) fn pages(backups: BackupsState) -> Pages {
 }
 
 fn routes() -> Vec<GuardedRoute> {
-    let pages = [get(PATH, Some(RIGHT), |route| route.to(page)), post(PATH, Some(RIGHT), |route| route.to(submit))];
+    let pages = [
+        get(PATH, Some(RIGHT), |route| route.to(page)),
+        post(PATH, Some(RIGHT), |route| route.to(submit)),
+        get(PLACE, Some(RIGHT), |route| route.to(place::page)),
+        post(PLACE, Some(RIGHT), |route| route.to(place::submit)),
+        get(KEY, Some(RIGHT), |route| route.to(place::key_page)),
+        post(KEY, Some(RIGHT), |route| route.to(place::submit_key)),
+    ];
     pages.into_iter().chain(api::routes()).collect()
 }
 
@@ -151,6 +163,9 @@ async fn submit(page: BackupsPage, FormBody(form): FormBody<Lenient<BackupsForm>
     let done = match form.action {
         BackupsAction::Review => restores::review(&page, &form.node).await.map(|()| "review"),
         BackupsAction::BackUp => scheduling::back_up(&page).await.map(|is_made| if is_made { "made" } else { "begun" }),
+        BackupsAction::Rehearse => {
+            scheduling::rehearse(&page).await.map(|is_read| if is_read { "rehearsed" } else { "rehearsing" })
+        }
         BackupsAction::Save => scheduling::save(&page, &form.pairs).await.map(|()| "save"),
         BackupsAction::Unknown => Err(HttpError::no_such_page()),
     };

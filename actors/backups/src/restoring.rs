@@ -5,12 +5,12 @@ mod salvage;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use runtime::clock::CLOCK_FILE;
 use anyhow::{Context, bail, ensure};
 use db::SelectExt;
 use db::database::Location;
 use migrations::shared::node_restore;
 use program::recovery::RESTORED_FILE;
+use runtime::clock::CLOCK_FILE;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter};
 
 use self::salvage::Lineage;
@@ -18,6 +18,7 @@ pub(crate) use self::salvage::{RestoreNotice, SalvageSummary};
 use crate::copying::{self, copy_privately, holds_copies, make_private_folder, sync_files};
 use crate::machine::{BackupMachine, NodeData, NodeKind, REPLACED_PREFIX};
 use crate::manifest::{self, VerifiedBackup, check_database, is_database, open_to_read};
+use crate::setup::KEY_FILE;
 
 /// The backup is copied here first, so that a full disk leaves the data as it was.
 const STAGING_FOLDER: &str = "restoring.new";
@@ -64,9 +65,11 @@ pub(crate) async fn restore(
             }
             stage(&till_folder, &copying::files_except(&till_folder, is_held_by_process)?, &staged_folder)?;
         }
-        // The machine knows a later time than the backup does.
-        for clock in machine.nodes.iter().map(|node| node.folder().join(CLOCK_FILE)) {
-            copy_privately(&machine.data.join(&clock), &staging.join(&clock))?;
+        // The machine knows a later time than the backup does, and its key opens the other backups.
+        for node in &machine.nodes {
+            for file in [CLOCK_FILE, KEY_FILE].map(|name| node.folder().join(name)) {
+                copy_privately(&machine.data.join(&file), &staging.join(&file))?;
+            }
         }
         write_notices(machine, &copy, &staging, backup.at_ms).await
     };

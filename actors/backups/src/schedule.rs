@@ -3,7 +3,10 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+
+use crate::copying::PostgresHandling;
 
 /// Backups go here, within the data folder, unless the schedule names a folder.
 pub(crate) const DEFAULT_FOLDER: &str = "backups";
@@ -15,7 +18,7 @@ const DAY_MS: i64 = 86_400_000;
 pub struct BackupSchedule {
     /// 0 turns it off.
     pub every_minutes: u32,
-    /// It must exist, so that nothing is written under a disk that is not mounted.
+    /// Plain copies go to this folder, which must exist, until a place for encrypted backups is chosen.
     pub folder: Option<PathBuf>,
     /// So many of the newest are kept, and at least one.
     pub keep_last: u32,
@@ -31,7 +34,30 @@ impl Default for BackupSchedule {
     }
 }
 
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(inline)]
+pub(crate) struct StoredBackup {
+    /// `restore` takes this.
+    pub(crate) folder: PathBuf,
+    pub(crate) at_ms: i64,
+    /// What this backup has written. An encrypted one writes only what has changed.
+    pub(crate) bytes: u64,
+}
+
+impl StoredBackup {
+    /// One that is dated ahead was made under a wrong clock. It must not count as the newest for ever.
+    pub(crate) fn newest_first(mut backups: Vec<StoredBackup>) -> Vec<StoredBackup> {
+        let future_ms = crate::now_ms() + 60_000;
+        backups.sort_by_key(|backup| (backup.at_ms > future_ms, -backup.at_ms));
+        backups
+    }
+}
+
 impl BackupSchedule {
+    pub(crate) fn postgres_handling(&self) -> PostgresHandling {
+        if self.pg_dump { PostgresHandling::Dumped } else { PostgresHandling::LeftOut }
+    }
+
     /// Which of the backups of these times, newest first, are no longer kept. Days are those of UTC.
     pub fn outdated(&self, times_ms: &[i64]) -> Vec<i64> {
         let mut days = BTreeSet::new();

@@ -1,29 +1,26 @@
-//! Backups that run by themselves: when one is due, which old ones go, and the alarms about them.
+//! Backups that run by themselves: where they go, when one is due, which old ones go, and the alarms about them.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::{Context, ensure};
-use chrono::DateTime;
+use anyhow::Context;
 use db::database::Database;
 use db::node_settings;
 use program::feature::NodeContext;
 use runtime::concerns::{Concern, Concerns};
-use runtime::disk::{Disk, SCARCE_PERCENT};
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
-use schemars::JsonSchema;
-use serde::Serialize;
-use tokio::sync::Mutex;
+use tokio::sync::{Mutex, watch};
 use tokio::task::spawn_blocking;
 
-use crate::copying::{self, PostgresHandling};
 use crate::machine::BackupMachine;
-use crate::manifest::BackupLabel;
-use crate::now_ms;
-use crate::schedule::{BackupSchedule, DEFAULT_FOLDER};
+use crate::plain_copies::PlainCopies;
+use crate::repository::{BackupPlace, KnownPieces, RecoveryKey, Repository, RepositoryError, SnapshotName};
+use crate::schedule::{BackupSchedule, DEFAULT_FOLDER, StoredBackup};
+use crate::setup::{self, BackupSetup};
+use crate::unpacked::UnpackedBackup;
+use crate::{copying, disk, now_ms};
 
 pub(crate) const SETTING: &str = "backup";
 /// A machine that has just started has other work, and an owner may still be setting it up.
@@ -31,34 +28,48 @@ const FIRST_CHECK_AFTER: Duration = Duration::from_secs(50);
 const CHECK_INTERVAL: Duration = Duration::from_secs(10);
 const RETRY_AFTER_MS: i64 = 10 * MINUTE_MS;
 const MINUTE_MS: i64 = 60_000;
-/// Old backups go early when a new one would fill more of their disk, but never the newest.
-const CROWDED_PERCENT: u64 = 90;
 
-#[derive(Clone, Debug, Serialize, JsonSchema)]
-#[schemars(inline)]
-pub(crate) struct StoredBackup {
-    pub(crate) folder: PathBuf,
+pub(crate) enum BackupTarget {
+    /// Somebody has chosen this place for encrypted backups.
+    Chosen(BackupPlace),
+    /// Until then a new installation keeps them in this folder within its data folder.
+    Local(PathBuf),
+    Plain(PlainCopies),
+}
+
+/// Tells how the last rehearsal of a restore has ended.
+#[derive(Clone)]
+pub(crate) struct Rehearsal {
     pub(crate) at_ms: i64,
-    pub(crate) bytes: u64,
+    /// It is the time of the backup that was whole, or why none was.
+    pub(crate) outcome: Result<i64, String>,
+}
+
+#[derive(Default)]
+struct SchedulerWork {
+    last_attempt_ms: i64,
+    known: KnownPieces,
 }
 
 /// Clones share their state.
 #[derive(Clone)]
 pub(crate) struct BackupScheduler {
     pub(crate) machine: BackupMachine,
+    pub(crate) rehearsal: watch::Sender<Option<Rehearsal>>,
     database: Database,
     concerns: Concerns,
-    /// It is held while a backup is made, and has the time of the last attempt.
-    last_attempt_ms: Arc<Mutex<i64>>,
+    /// It is held while a backup is made or read.
+    work: Arc<Mutex<SchedulerWork>>,
 }
 
 impl BackupScheduler {
     pub(crate) fn new(context: &NodeContext, machine: BackupMachine) -> BackupScheduler {
         BackupScheduler {
             machine,
+            rehearsal: watch::Sender::default(),
             database: context.database.clone(),
             concerns: context.tree.concerns(),
-            last_attempt_ms: Arc::default(),
+            work: Arc::default(),
         }
     }
 
@@ -74,26 +85,34 @@ impl BackupScheduler {
         }
     }
 
-    pub(crate) fn folder(&self, schedule: &BackupSchedule) -> PathBuf {
+    pub(crate) async fn target(&self, schedule: &BackupSchedule) -> anyhow::Result<BackupTarget> {
+        if let Some(place) = BackupSetup::read(&self.database.reader).await?.place {
+            return Ok(BackupTarget::Chosen(place));
+        }
         let folder = schedule.folder.clone().unwrap_or_else(|| self.machine.data.join(DEFAULT_FOLDER));
-        std::path::absolute(&folder).unwrap_or(folder)
-    }
-
-    /// Begins the names of this machine's scheduled backups. Nothing else in their folder is ever deleted.
-    async fn prefix(&self) -> anyhow::Result<String> {
+        let folder = std::path::absolute(&folder).unwrap_or(folder);
         // Every single shop is a "head office", and several may share a disk.
         let key_id = crate::batches::OwnTrail::new(self.database.clone()).head().await?.key_id;
-        Ok(format!("{}-{key_id:.6}-", self.machine.name().replace(' ', "-")))
+        let copies = PlainCopies { folder, prefix: format!("{}-{key_id:.6}-", self.machine.name().replace(' ', "-")) };
+
+        // Somebody's own program may be taking plain copies from there.
+        let is_named = schedule.folder.is_some() || self.machine.schedule.is_some();
+        if is_named || !copies.stored().await?.is_empty() {
+            return Ok(BackupTarget::Plain(copies));
+        }
+        Ok(BackupTarget::Local(copies.folder))
     }
 
-    /// The newest first.
-    pub(crate) async fn stored(&self, schedule: &BackupSchedule) -> anyhow::Result<Vec<StoredBackup>> {
-        let folder = self.folder(schedule);
-        let prefix = self.prefix().await?;
-        let mut stored = spawn_blocking(move || list_backups(&folder, &prefix)).await?;
-        // One that is dated ahead was made under a wrong clock. It must not count as the newest for ever.
-        stored.sort_by_key(|backup| (backup.at_ms > now_ms() + MINUTE_MS, -backup.at_ms));
-        Ok(stored)
+    /// The newest comes first.
+    pub(crate) async fn stored(&self, target: &BackupTarget) -> anyhow::Result<Vec<StoredBackup>> {
+        match target {
+            BackupTarget::Plain(copies) => copies.stored().await,
+            BackupTarget::Chosen(_) | BackupTarget::Local(_) => Ok(setup::stored(&self.database.reader).await?),
+        }
+    }
+
+    pub(crate) async fn recovery_key(&self) -> anyhow::Result<RecoveryKey> {
+        setup::recovery_key(&self.database, &self.machine.main_folder()).await
     }
 
     async fn check(&self) -> anyhow::Result<()> {
@@ -105,112 +124,130 @@ impl BackupScheduler {
         }
 
         let interval_ms = i64::from(schedule.every_minutes) * MINUTE_MS;
-        let newest_ms = self.stored(&schedule).await?.first().map_or(0, |newest| newest.at_ms);
-        // A folder that has just been chosen gets its first backup at once.
-        let has_failed = self.concerns.current().contains_key(&Concern::BackupFailed);
+        let target = self.target(&schedule).await?;
+        let newest_ms = self.stored(&target).await?.first().map_or(0, |newest| newest.at_ms);
         let age_ms = move || (now_ms() - newest_ms).abs();
         // The probe goes on if this chore hangs on a disk that does not answer.
         self.concerns.watch(Concern::BackupOld, move || (age_ms() > 2 * interval_ms).then(String::new));
 
-        let since_attempt_ms = (now_ms() - *self.last_attempt_ms.lock().await).abs();
-        if age_ms() >= interval_ms && (!has_failed || since_attempt_ms >= RETRY_AFTER_MS.min(interval_ms)) {
-            self.back_up().await?;
+        let mut work = self.work.lock().await;
+        if let Err(error) = self.check_disk(&schedule, &target).await {
+            self.concerns.set(Concern::BackupFailed, Some(format!("{error:#}")));
+            work.last_attempt_ms = 0;
+            return Ok(());
         }
-        Ok(())
+        let is_due = match self.concerns.current().contains_key(&Concern::BackupFailed) {
+            true => (now_ms() - work.last_attempt_ms).abs() >= RETRY_AFTER_MS.min(interval_ms),
+            // Somebody may have pressed the button while this waited.
+            false => age_ms() >= interval_ms && work.last_attempt_ms.abs_diff(now_ms()) >= MINUTE_MS.unsigned_abs(),
+        };
+        if is_due { self.attempt(&mut work).await } else { Ok(()) }
     }
 
     /// Makes a backup now, whatever the schedule says.
     pub(crate) async fn back_up(&self) -> anyhow::Result<()> {
-        let mut last_attempt_ms = self.last_attempt_ms.try_lock().ok().context("a backup is being made already")?;
-        *last_attempt_ms = now_ms();
-        let result = self.make_and_rotate().await.map_err(|error| anyhow::anyhow!("{error:#}"));
+        self.attempt(&mut *self.take_turn().await?).await
+    }
+
+    /// It waits out the schedule's check, but not a whole backup.
+    async fn take_turn(&self) -> anyhow::Result<tokio::sync::MutexGuard<'_, SchedulerWork>> {
+        tokio::time::timeout(CHECK_INTERVAL, self.work.lock()).await.ok().context("a backup is being made already")
+    }
+
+    async fn attempt(&self, work: &mut SchedulerWork) -> anyhow::Result<()> {
+        work.last_attempt_ms = now_ms();
+        let result = self.make_and_rotate(&mut work.known).await.map_err(|error| anyhow::anyhow!("{error:#}"));
         self.concerns.set(Concern::BackupFailed, result.as_ref().err().map(ToString::to_string));
         result.inspect(|()| self.concerns.set(Concern::BackupOld, None))
     }
 
-    async fn make_and_rotate(&self) -> anyhow::Result<()> {
-        let schedule = self.schedule().await?;
-        let folder = self.folder(&schedule);
-        if schedule.folder.is_none() {
-            copying::make_private_folder(&folder)?;
+    /// A folder that somebody has named is marked when it is first used, and must have its mark from then on.
+    async fn check_disk(&self, schedule: &BackupSchedule, target: &BackupTarget) -> anyhow::Result<()> {
+        let folder = match target {
+            BackupTarget::Chosen(BackupPlace::Folder(folder)) => folder.clone(),
+            BackupTarget::Plain(copies) if schedule.folder.is_some() => copies.folder.clone(),
+            _ => return Ok(()),
+        };
+        if setup::marked_folder(&self.database.reader).await?.as_ref() != Some(&folder) {
+            return self.mark_disk(&folder).await;
         }
-        ensure!(folder.is_dir(), "the folder {} does not exist", folder.display());
-        let prefix = self.prefix().await?;
-        let unfinished = folder.join(format!("{prefix}unfinished.new"));
-        remove(unfinished.clone()).await.ok();
-        self.make_room(&folder, self.stored(&schedule).await?).await?;
-
-        let postgres = if schedule.pg_dump { PostgresHandling::Dumped } else { PostgresHandling::LeftOut };
-        let result = copying::back_up(&self.machine, &unfinished, postgres).await;
-        if result.is_err() {
-            remove(unfinished.clone()).await.ok();
-        }
-        let at = DateTime::from_timestamp_millis(result?.at_ms).unwrap_or_default();
-        let finished = folder.join(format!("{prefix}{}", at.format("%Y%m%dT%H%M%SZ")));
-        // Somebody may press the button twice within a second.
-        remove(finished.clone()).await.ok();
-        fs::rename(&unfinished, &finished)?;
-        tracing::info!(folder = %finished.display(), "a backup was made and verified");
-
-        let stored = self.stored(&schedule).await?;
-        let outdated = schedule.outdated(&Vec::from_iter(stored.iter().map(|backup| backup.at_ms)));
-        for backup in stored.into_iter().filter(|backup| outdated.contains(&backup.at_ms)) {
-            remove(backup.folder).await?;
-        }
-        Ok(())
+        let data = self.machine.data.clone();
+        spawn_blocking(move || disk::require_connected(&folder, &data)).await?
     }
 
-    /// Backups often share a disk with a till, which stops selling when that is full.
-    async fn make_room(&self, folder: &Path, mut stored: Vec<StoredBackup>) -> anyhow::Result<()> {
-        let data = self.machine.data.clone();
-        let data_bytes = spawn_blocking(move || data_size(&data)).await??;
-        let needed = stored.first().map_or(0, |newest| newest.bytes).max(data_bytes);
-        let disk = Disk::of(folder);
-        let percent_after = |freed: u64| {
-            disk.space()
-                .and_then(|space| ((space.used + needed).saturating_sub(freed) * 100).checked_div(space.total))
-                .unwrap_or(0)
+    pub(crate) async fn mark_disk(&self, folder: &Path) -> anyhow::Result<()> {
+        let marked = folder.to_owned();
+        spawn_blocking(move || disk::mark(&marked)).await??;
+        Ok(setup::set_marked_folder(&self.database.writer, folder).await?)
+    }
+
+    async fn make_and_rotate(&self, known: &mut KnownPieces) -> anyhow::Result<()> {
+        let schedule = self.schedule().await?;
+        let target = self.target(&schedule).await?;
+        self.check_disk(&schedule, &target).await?;
+        let place = match target {
+            BackupTarget::Chosen(place) => place,
+            BackupTarget::Local(folder) => {
+                copying::make_private_folder(&folder)?;
+                BackupPlace::Folder(folder)
+            }
+            BackupTarget::Plain(copies) => {
+                if schedule.folder.is_none() {
+                    copying::make_private_folder(&copies.folder)?;
+                }
+                return copies.make_and_rotate(&self.machine, &schedule).await;
+            }
         };
 
-        let older_bytes = stored.iter().skip(1).map(|backup| backup.bytes).sum();
-        ensure!(
-            percent_after(older_bytes) < SCARCE_PERCENT,
-            "the disk of {} has no room for another backup",
-            folder.display()
-        );
+        let repository = Repository::new(&place, self.recovery_key().await?)?;
+        let made = repository.back_up(&self.machine, schedule.postgres_handling(), known).await;
+        // If the disk is full, keeping fewer backups must make room.
+        let rotated = self.rotate(&repository, &schedule).await;
+        tracing::info!(place = place.address(), bytes = made?.written_bytes, "a backup was made");
+        rotated
+    }
 
-        // If other files have crowded the disk, deleting every old backup would not help.
-        let limit = if percent_after(older_bytes) < CROWDED_PERCENT { CROWDED_PERCENT } else { SCARCE_PERCENT };
-        while percent_after(0) >= limit
-            && stored.len() > 1
-            && let Some(oldest) = stored.pop()
+    async fn rotate(&self, repository: &Repository, schedule: &BackupSchedule) -> anyhow::Result<()> {
+        let mut snapshots = repository.snapshots().await?;
+        let describe = |snapshot: &SnapshotName| StoredBackup {
+            folder: repository.address_of(*snapshot),
+            at_ms: snapshot.at_ms,
+            bytes: snapshot.written_bytes,
+        };
+        let ordered = StoredBackup::newest_first(snapshots.iter().map(describe).collect());
+        let outdated_ms = schedule.outdated(&Vec::from_iter(ordered.iter().map(|backup| backup.at_ms)));
+        let outdated = Vec::from_iter(snapshots.extract_if(.., |snapshot| outdated_ms.contains(&snapshot.at_ms)));
+
+        setup::set_stored(&self.database.writer, &Vec::from_iter(snapshots.iter().map(describe))).await?;
+        Ok(repository.forget(&outdated).await?)
+    }
+
+    /// Fetches the newest backup and checks all of it, as a restore would. Nothing is started, so nothing is sent.
+    pub(crate) async fn rehearse(&self) -> anyhow::Result<()> {
+        let mut work = self.take_turn().await?;
+        let outcome = self.read_newest().await;
+        if let Err(error) = &outcome
+            && let Some(RepositoryError::Damaged(_)) = error.downcast_ref()
         {
-            tracing::warn!(folder = %oldest.folder.display(), "an old backup is deleted early to make room");
-            remove(oldest.folder).await?;
+            // The next backup comes soon, and must not lean on what is damaged.
+            work.known = KnownPieces::distrusted();
+            self.concerns.set(Concern::BackupFailed, Some(error.to_string()));
         }
-        Ok(())
+        let outcome = outcome.map_err(|error| format!("{error:#}"));
+        self.rehearsal.send_replace(Some(Rehearsal { at_ms: now_ms(), outcome: outcome.clone() }));
+        outcome.map(drop).map_err(anyhow::Error::msg)
     }
-}
 
-/// Lists the finished backups with this prefix. Anything that cannot be read is skipped.
-fn list_backups(folder: &Path, prefix: &str) -> Vec<StoredBackup> {
-    let Ok(entries) = fs::read_dir(folder) else { return Vec::new() };
-    let mut backups = Vec::new();
-    for entry in entries.flatten() {
-        let Ok(name) = entry.file_name().into_string() else { continue };
-        let is_finished = name.strip_prefix(prefix).is_some_and(|time| time.ends_with('Z'));
-        if is_finished && let Ok(Some(label)) = BackupLabel::read(&entry.path()) {
-            backups.push(StoredBackup { folder: entry.path(), at_ms: label.at_ms, bytes: label.bytes });
-        }
+    /// Returns the time of the backup.
+    async fn read_newest(&self) -> anyhow::Result<i64> {
+        let target = self.target(&self.schedule().await?).await?;
+        let newest = self.stored(&target).await?.into_iter().next().context("there is no backup yet")?;
+        let place = match target {
+            BackupTarget::Chosen(place) => place,
+            BackupTarget::Local(folder) => BackupPlace::Folder(folder),
+            BackupTarget::Plain(_) => return Ok(crate::manifest::verify(&newest.folder).await?.at_ms),
+        };
+        let key = self.recovery_key().await?;
+        Ok(UnpackedBackup::fetch(&place, key, newest.at_ms, &self.machine.data).await?.at_ms())
     }
-    backups
-}
-
-fn data_size(data: &Path) -> anyhow::Result<u64> {
-    let files = copying::files(data)?;
-    Ok(files.iter().filter_map(|file| data.join(file).metadata().ok()).map(|metadata| metadata.len()).sum())
-}
-
-async fn remove(folder: PathBuf) -> anyhow::Result<()> {
-    tokio::fs::remove_dir_all(&folder).await.with_context(|| format!("{} cannot be deleted", folder.display()))
 }

@@ -8,6 +8,7 @@ mod claim;
 mod company;
 mod first_run;
 mod items;
+mod restore;
 mod samples;
 mod till;
 
@@ -28,6 +29,7 @@ use web::site::{Banner, Pages};
 use web::texts::{Localizer, Texts};
 
 pub use first_run::{FirstRun, RunningStore, SampleDishes, SampleTariff, StoreSamples, TouchTillDoor};
+pub use restore::{RestoreFailure, RestoreRequest};
 
 use crate::devices::DevicePorts;
 use crate::rights::ManageBusiness;
@@ -82,9 +84,11 @@ pub fn pages(setup: SetupState) -> Pages {
 
 fn routes() -> Vec<GuardedRoute> {
     vec![
-        // These two are open to everybody who has the key of the link.
+        // These four are open to everybody who has the key of the link.
         get(claim::PATH, None, |route| route.to(claim::page)),
         post(claim::PATH, None, |route| route.to(claim::save)),
+        get(restore::PATH, None, |route| route.to(restore::page)),
+        post(restore::PATH, None, |route| route.to(restore::save)),
         get(PATH, Some(RIGHT), |route| route.to(resume)),
         get(SetupStep::Business.path(), Some(RIGHT), |route| route.to(company::page)),
         post(SetupStep::Business.path(), Some(RIGHT), |route| route.to(company::save)),

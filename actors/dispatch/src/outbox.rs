@@ -3,7 +3,6 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use runtime::clock::{ClockGuard, TrustedTime};
 use db::database::Database;
 use db::partitions::PartitionShare;
 use db::{QueryExt, RawSql, SelectExt};
@@ -13,6 +12,7 @@ use lettre::message::header::ContentType;
 use lettre::message::{Attachment, Mailbox, MultiPart, SinglePart};
 use migrations::dispatch::delivery;
 use program::feature::NodeContext;
+use runtime::clock::{ClockGuard, TrustedTime};
 use sea_orm::sea_query::Expr;
 use sea_orm::{
     ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect,

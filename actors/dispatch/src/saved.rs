@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use runtime::clock::ClockGuard;
 use actix_web::http::StatusCode;
 use chrono::{DateTime, Datelike, Days, FixedOffset, NaiveDate, Weekday};
 use db::changes::{self, LoggedChange};
@@ -12,6 +11,7 @@ use db::{QueryExt, RawSql, SelectExt};
 use futures_util::future::BoxFuture;
 use migrations::dispatch::saved_report;
 use runtime::clock::Clock;
+use runtime::clock::ClockGuard;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect};
 use serde::{Deserialize, Serialize};

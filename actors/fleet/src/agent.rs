@@ -2,10 +2,10 @@
 
 use std::sync::{Arc, OnceLock};
 
-use runtime::clock::ClockGuard;
 use domain::ability::Capability;
 use domain::word::word_of;
 use link::requests::SOFTWARE;
+use runtime::clock::ClockGuard;
 use runtime::node::{ChildView, Node};
 use runtime::stats::ActorStatus;
 use uuid::Uuid;

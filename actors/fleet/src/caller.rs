@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
-use runtime::clock::ClockGuard;
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use link::requests::{self, Question, RequestError};
+use runtime::clock::ClockGuard;
 use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
 use runtime::spec::ChildSpec;

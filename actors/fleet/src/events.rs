@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use runtime::clock::TrustedTime;
 use db::database::Database;
 use db::{Executor, QueryExt};
 use migrations::fleet::{alarm_silence, node_event, node_order, node_report};
+use runtime::clock::TrustedTime;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, Value};
 use uuid::Uuid;

@@ -5,7 +5,6 @@ use std::ops::Deref;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
-use uuid::Uuid;
 use db::database::Database;
 use link::apply::{Peer, PeerRole};
 use link::notifier::Notifier;
@@ -16,6 +15,7 @@ use program::feature::{DownlinksHandle, NodeContext};
 use runtime::clock::{Clock, ClockGuard};
 use runtime::disk::Disk;
 use tokio::sync::watch;
+use uuid::Uuid;
 
 use crate::agent::NodeAgent;
 use crate::view::{FleetNow, ReceivedReport};

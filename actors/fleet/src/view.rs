@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use runtime::clock::describe_difference;
 use domain::ability::Capability;
 use link::downlinks::PeerStatus;
 use messages::v1::business::Directory;
 use messages::v1::view::TillMode;
+use runtime::clock::describe_difference;
 use schemars::JsonSchema;
 use serde::Serialize;
 

@@ -3,20 +3,20 @@
 
 use std::time::Duration;
 
-use tokio::sync::watch;
-use runtime::concerns::{Concern, Concerns};
 use link::apply::Peer;
 use link::requests::{RequestRefusal, Responder, require_store};
 use program::feature::{NodeContext, Registration};
+use runtime::concerns::{Concern, Concerns};
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::Strategy;
+use tokio::sync::watch;
 use tokio::sync::{Semaphore, SemaphorePermit};
 
-use crate::reason::LicenceReason;
-use crate::grace::LicenceFault;
 use crate::authority_state::LicenceAuthority;
 use crate::check_in::{CheckIn, CheckInGrant, CheckInRpc};
+use crate::grace::LicenceFault;
 use crate::module_source::ModuleSource;
+use crate::reason::LicenceReason;
 use crate::registry::Registry;
 
 /// How soon the banner follows a change by a command or by another process.

@@ -13,7 +13,7 @@ use crate::grace::{self, GraceStage, LicenceFault};
 use crate::keys::{SecretKey, vendor_keys};
 use crate::reason::LicenceReason;
 use crate::signed::Signed;
-use crate::time::{DAY_MS, HOUR_MS, SKEW_MS, LicenceTime, start_ms};
+use crate::time::{DAY_MS, HOUR_MS, LicenceTime, SKEW_MS, start_ms};
 
 pub use recount::RECOUNT_MS;
 pub use share::{PoolTotals, SeatUsage, StoreShare};

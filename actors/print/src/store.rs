@@ -1,11 +1,11 @@
 //! The queue on disk. Jobs stay after their end, so that a ticket which is delivered again is recognised.
 
-use runtime::clock::TrustedTime;
 use db::database::Database;
 use db::{QueryExt, SelectExt};
 use messages::codec::{from_body, to_body};
 use messages::v1::kitchen::{KitchenTicketId, Routing};
 use migrations::print::{job, routing};
+use runtime::clock::TrustedTime;
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Select, Set, Value};
 use serde::de::DeserializeOwned;

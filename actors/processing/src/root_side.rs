@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use runtime::clock::Clock;
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
 use link::requests::{LinkRequest, RequestError, RequestHandler, RequestRefusal, RequestRouter, Responder};
 use runtime::actor::{Actor, Scope};
+use runtime::clock::Clock;
 use runtime::spec::StartError;
 use serde::Serialize;
 use tokio::sync::{Semaphore, watch};

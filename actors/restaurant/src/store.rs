@@ -3,7 +3,6 @@
 use std::fmt::Display;
 use std::sync::Arc;
 
-use runtime::clock::TrustedTime;
 use db::bulk::{self, UpsertSpec};
 use db::database::Database;
 use db::writes::Writes;
@@ -11,6 +10,7 @@ use db::{QueryExt, RawSql, SelectExt};
 use messages::codec::{from_body, to_body};
 use messages::v1::kitchen::{KitchenTicket, KitchenTicketId};
 use migrations::restaurant::record;
+use runtime::clock::TrustedTime;
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, Value};
 use serde::Serialize;
 use serde::de::DeserializeOwned;

@@ -28,11 +28,11 @@ mod sync;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use runtime::clock::TrustedTime;
 use chrono::TimeDelta;
 use db::RawSql;
 use db::trail::TrailAction;
 use domain::ids::{ReceiptId, TillId};
+use runtime::clock::TrustedTime;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use uuid::Uuid;

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use backups::commands::{self, BackupArgs, WholeTill};
 use backups::machine::BackupMachine;
+use backups::unpacked::EncryptedBackupArgs;
 use clap::Args;
 use processing::head_note::HeadNote;
 use program::hq_location::{DATABASE_FILE, HqLocation};
@@ -20,8 +21,10 @@ pub struct HqBackupArgs {
 
 #[derive(Debug, Args)]
 pub struct HqRestoreArgs {
-    /// A folder that `backup` has written.
+    /// A folder that `backup` has written, or the place of encrypted backups: a folder or https://HOST/BUCKET.
     pub from: PathBuf,
+    #[command(flatten)]
+    pub encrypted: EncryptedBackupArgs,
     #[command(flatten)]
     pub at: HqLocation,
 }
@@ -33,11 +36,13 @@ pub(super) async fn back_up(HqBackupArgs { backup, at }: HqBackupArgs) -> anyhow
     Ok(())
 }
 
-pub(super) async fn restore(HqRestoreArgs { from, at }: HqRestoreArgs) -> anyhow::Result<()> {
+pub(super) async fn restore(HqRestoreArgs { from, encrypted, at }: HqRestoreArgs) -> anyhow::Result<()> {
     let data = at.folder()?;
     let _lock = NodeLock::take(&data.join(DATABASE_FILE))?;
     let machine = BackupMachine::head_office(data.clone(), at.location()?);
-    let report = commands::run_restore(&machine, &from, WholeTill::Spared, &crate::rights::all()).await?;
+    let unpacked = encrypted.unpack(&from, Some(&data), &data).await?;
+    let from = unpacked.as_ref().map_or(from.as_path(), |unpacked| unpacked.folder());
+    let report = commands::run_restore(&machine, from, WholeTill::Spared, &crate::rights::all()).await?;
     // Stores report what it has given since the backup.
     HeadNote::beside(&data.join(processing::FILE)).declare_restored()?;
     print!("{report}");

@@ -2,12 +2,12 @@
 
 use std::path::PathBuf;
 
-use runtime::clock::ClockGuard;
 use access::sign_in::FIRST_NAME;
 use anyhow::Context;
 use backups::machine::BackupMachine;
 use clap::Args;
 use program::hq_location::DATABASE_FILE;
+use runtime::clock::ClockGuard;
 use runtime::logging::{self, LogForm, LogTo};
 use runtime::node_lock::NodeLock;
 use runtime::shutdown;

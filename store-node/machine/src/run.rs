@@ -9,7 +9,6 @@ mod till;
 use std::path::Path;
 use std::sync::Arc;
 
-use runtime::clock::ClockGuard;
 use access::sign_in::FIRST_NAME;
 use anyhow::Context;
 use business::setup::FirstRun;
@@ -29,6 +28,7 @@ use program::hq_location::DATABASE_FILE;
 use rollout::local::LocalInstallation;
 use rollout::local::relay::StoreRelay;
 use rollout::local::trial::{self, SwitchOrder, TrialVerdict};
+use runtime::clock::ClockGuard;
 use runtime::logging::{self, LogForm, LogTo};
 use runtime::node::Node;
 use runtime::node_lock::{ClaimError, NodeLock};
@@ -162,7 +162,12 @@ async fn run_nodes(
     let mut stop_signal = std::pin::pin!(runtime::shutdown::stop_signal());
     if let (Some(first_run), Some(office)) = (&first_run, &running.hq) {
         tokio::select! {
-            guided = first_run::guide(first_run, office.handle(), &settings) => guided?,
+            guided = first_run::guide(first_run, office.handle(), &settings) => {
+                if guided? == first_run::GuideEnd::BackupFetched {
+                    running.stop().await;
+                    return Ok(RunEnd::Stopped);
+                }
+            }
             signal = &mut stop_signal => {
                 running.stop().await;
                 return Ok(signal.map(|_| RunEnd::Stopped)?);

@@ -37,6 +37,8 @@ pub(crate) use joined::{Placement, note_product};
 /// The first run and `join` write these into their folder.
 pub const FILE_IN_FOLDER: &str = "store.toml";
 pub const HEAD_OFFICE_FILE: &str = "hq.toml";
+/// A backup that was chosen on the first page waits in this folder, beside the settings, for the next start.
+pub const FETCHED_BACKUP: &str = "backup-to-restore";
 pub const DATA_FOLDER: &str = "data";
 const FILE_IN_CHECKOUT: &str = "deploy/store.toml";
 

@@ -2,13 +2,15 @@
 //! it is stopped.
 
 use std::fs;
+use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
 use backups::commands::{self, BackupArgs, WholeTill};
 use backups::machine::SETTINGS_FOLDER;
+use backups::unpacked::EncryptedBackupArgs;
 use clap::Args;
-use machine::settings::{self, FILE_IN_FOLDER, HEAD_OFFICE_FILE};
+use machine::settings::{self, FETCHED_BACKUP, FILE_IN_FOLDER, HEAD_OFFICE_FILE};
 use machine::{nodes, run};
 use processing::head_note::HeadNote;
 
@@ -22,8 +24,10 @@ pub(crate) struct StoreBackupArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct StoreRestoreArgs {
-    /// A folder that `backup` has written.
+    /// A folder that `backup` has written, or the place of encrypted backups: a folder or https://HOST/BUCKET.
     pub from: PathBuf,
+    #[command(flatten)]
+    pub encrypted: EncryptedBackupArgs,
     /// Replace the till's data even if it is whole. Receipts that only the till has are then lost.
     #[arg(long)]
     pub replace_till: bool,
@@ -38,16 +42,55 @@ pub(super) async fn back_up(StoreBackupArgs { backup, config }: StoreBackupArgs)
 
 /// On a new machine the settings come from the backup too. They are taken away again if the restore fails, because
 /// `run` would begin a new shop with them.
-pub(super) async fn restore(StoreRestoreArgs { from, replace_till, config }: StoreRestoreArgs) -> anyhow::Result<()> {
-    let restored_files = restore_settings(&from, &config)?;
+pub(super) async fn restore(
+    StoreRestoreArgs { from, encrypted, replace_till, config }: StoreRestoreArgs,
+) -> anyhow::Result<()> {
+    let own = config.exists().then(|| settings::read(&config)).transpose()?;
+    let key_folder = own.as_ref().map(|own| own.machine()).transpose()?.map(|machine| machine.main_folder());
+    let scratch = own.map_or_else(|| config.with_file_name(""), |own| own.data);
+    let unpacked = encrypted.unpack(&from, key_folder.as_deref(), &scratch).await?;
+    let from = unpacked.as_ref().map_or(from.as_path(), |unpacked| unpacked.folder());
+
+    let restored_files = restore_settings(from, &config)?;
     let whole_till = if replace_till { WholeTill::Replaced } else { WholeTill::Spared };
-    let result = restore_data(&from, &config, whole_till).await;
+    let result = restore_data(from, &config, whole_till).await;
     if result.is_err() {
         for file in restored_files {
             fs::remove_file(file).ok();
         }
     }
     result
+}
+
+/// Puts the backup that was chosen on the first page in place of the new shop in this folder. It can be repeated.
+pub(super) async fn restore_fetched() -> anyhow::Result<()> {
+    let from = Path::new(FETCHED_BACKUP);
+    for name in [FILE_IN_FOLDER, HEAD_OFFICE_FILE] {
+        match fs::read_to_string(from.join(SETTINGS_FOLDER).join(name)) {
+            Ok(old) => {
+                fs::write(name, with_usable_addresses(name, &old, &fs::read_to_string(name).unwrap_or_default()))?
+            }
+            Err(_) => drop(fs::remove_file(name)),
+        }
+    }
+    let restored = restore_data(from, Path::new(FILE_IN_FOLDER), WholeTill::Replaced).await;
+    restored.with_context(|| format!("the backup in {FETCHED_BACKUP} was not restored; the next start tries again"))?;
+    Ok(fs::remove_dir_all(from)?)
+}
+
+/// The pages stay where the owner's browser is. Tills and tablets keep their ports, if this machine can listen there.
+fn with_usable_addresses(file: &str, old: &str, new: &str) -> String {
+    let address_of = |line: &str| Some(line.strip_prefix("listen = \"")?.strip_suffix('"')?.to_owned());
+    let mut new_lines = new.lines().filter(|line| address_of(line).is_some());
+    let mut text = String::new();
+    for line in old.lines() {
+        let replacement = address_of(line).and_then(|address| {
+            new_lines.next().filter(|_| file == HEAD_OFFICE_FILE || TcpListener::bind(address).is_err())
+        });
+        text += replacement.unwrap_or(line);
+        text.push('\n');
+    }
+    text
 }
 
 /// Returns the files that it has written.

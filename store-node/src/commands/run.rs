@@ -2,11 +2,13 @@
 
 use std::io::IsTerminal;
 use std::net::SocketAddr;
+use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 
 use anyhow::Context;
 use clap::Args;
-use machine::settings::{self, FILE_IN_FOLDER, first_run};
+use machine::settings::{self, FETCHED_BACKUP, FILE_IN_FOLDER, first_run};
 
 #[derive(Debug, Args)]
 pub(crate) struct RunMachine {
@@ -37,6 +39,10 @@ pub(super) async fn run(command: RunMachine) -> anyhow::Result<()> {
     let is_named = command.config.is_some();
     let file = command.config.unwrap_or_else(settings::default_file);
     let uses_folder_settings = !is_named && file == Path::new(FILE_IN_FOLDER);
+    let has_fetched_backup = || uses_folder_settings && Path::new(FETCHED_BACKUP).is_dir();
+    if has_fetched_backup() {
+        super::backup::restore_fetched().await?;
+    }
     if uses_folder_settings && !file.exists() {
         first_run::write(command.listen)?;
     } else if command.listen.is_some() {
@@ -46,5 +52,13 @@ pub(super) async fn run(command: RunMachine) -> anyhow::Result<()> {
     let settings = settings::read(&file)?;
     let is_at_terminal = std::io::stdin().is_terminal() && std::io::stdout().is_terminal();
     let shows_by_itself = uses_folder_settings && is_at_terminal && settings.own_till().is_some() && !command.no_screen;
-    machine::run::machine(settings, command.screen || shows_by_itself).await
+    let with_screen = command.screen || shows_by_itself;
+    machine::run::machine(settings, with_screen).await?;
+
+    if has_fetched_backup() {
+        let screen = if with_screen { "--screen" } else { "--no-screen" };
+        let error = Command::new(std::env::current_exe()?).args(["run", screen]).exec();
+        return Err(error).context("start `store-node run` again to restore the backup");
+    }
+    Ok(())
 }

@@ -4,26 +4,30 @@ use actix_web::web::Query;
 use db::trail::TrailAction;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use web::body::Json;
 use web::differences::Wording;
 use web::forms::lenient::Lenient;
 use web::http_error::HttpError;
 use web::page::Page;
 use web::rights::{OperateNode, ViewStores};
 use web::routes::GuardedRoute;
-use web::routes::api::{JsonResponse, JsonResult, get, post};
+use web::routes::api::{JsonResponse, JsonResult, get, post, put};
 use web::texts::{Language, Localizer};
 
-use super::{BackupsPage, BackupsState, RIGHT, details, restores, scheduling};
+use super::{BackupsPage, BackupsState, RIGHT, details, place, restores, scheduling};
 use crate::losses::{self, RestoreRecord, UndoneOutcome};
 use crate::receipts::{self, MissingReceipts};
-use crate::scheduler::StoredBackup;
+use crate::repository::BackupPlace;
+use crate::schedule::StoredBackup;
 
 const ACTIONS_MAX: usize = 1_000;
 
-pub(super) fn routes() -> [GuardedRoute; 3] {
+pub(super) fn routes() -> [GuardedRoute; 5] {
     [
         get("/api/v1/backups", Some(ViewStores), status, "The scheduled backups, newest first, and the last restore."),
         post("/api/v1/backups", Some(OperateNode), back_up, "Make a backup now."),
+        post("/api/v1/backups/rehearsal", Some(OperateNode), rehearse, "Fetch the newest backup and check all of it."),
+        put("/api/v1/backups/place", Some(RIGHT), choose_place, "Choose where encrypted backups go."),
         get(
             "/api/v1/backups/undone",
             Some(RIGHT),
@@ -54,7 +58,7 @@ struct LastRestore {
 
 async fn overview(state: &BackupsState) -> anyhow::Result<BackupOverview> {
     let backups = match &state.scheduler {
-        Some(scheduler) => scheduler.stored(&scheduler.schedule().await?).await?,
+        Some(scheduler) => scheduler.stored(&scheduler.target(&scheduler.schedule().await?).await?).await?,
         None => Vec::new(),
     };
     let mut restores = Vec::new();
@@ -85,6 +89,31 @@ struct BackupProgress {
 
 async fn back_up(page: Page<OperateNode, BackupsState>) -> JsonResult<BackupProgress> {
     Ok(JsonResponse::ok(&BackupProgress { is_made: scheduling::back_up(&page).await? }))
+}
+
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct RehearsalProgress {
+    /// After 20 seconds the answer says that it is not checked yet, and the page Backups tells the outcome.
+    is_checked: bool,
+}
+
+async fn rehearse(page: Page<OperateNode, BackupsState>) -> JsonResult<RehearsalProgress> {
+    Ok(JsonResponse::ok(&RehearsalProgress { is_checked: scheduling::rehearse(&page).await? }))
+}
+
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct ChosenPlace {
+    /// Keep it away from the server: no backup can be opened without it. It is the same for every place.
+    recovery_key: String,
+}
+
+async fn choose_place(page: BackupsPage, Json(chosen): Json<BackupPlace>) -> JsonResult<ChosenPlace> {
+    place::choose(&page, Some(chosen)).await?;
+    place::note_key_kept(&page).await?;
+    let key = scheduling::scheduler_of(&page)?.recovery_key().await.map_err(HttpError::internal)?;
+    Ok(JsonResponse::ok(&ChosenPlace { recovery_key: key.reveal() }))
 }
 
 #[derive(Default, Deserialize, JsonSchema)]

@@ -1,6 +1,5 @@
 //! The parts of the page that list the backups and set their schedule.
 
-use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::time::Duration;
 
@@ -16,22 +15,26 @@ use web::page_layout::Section;
 use web::table::{Cell, TableOf};
 use web::texts::Localizer;
 
-use super::{BackupsPage, BackupsState, PATH};
+use super::{BackupsPage, BackupsState, KEY, PATH, PLACE};
+use crate::disk;
+use crate::repository::BackupPlace;
 use crate::schedule::BackupSchedule;
-use crate::scheduler::{BackupScheduler, SETTING};
+use crate::scheduler::{BackupScheduler, BackupTarget, Rehearsal, SETTING};
 
 /// A longer backup goes on without the visitor.
 const BACKUP_AWAITED: Duration = Duration::from_secs(20);
 const EVERY_MINUTES_MAX: u32 = 7 * 24 * 60;
 const KEPT_MAX: u32 = 1_000;
 
-fn fields(l10n: &Localizer, scheduler: &BackupScheduler) -> Vec<Field> {
+/// Only a schedule that has a folder for plain copies shows it.
+fn fields(l10n: &Localizer, scheduler: &BackupScheduler, has_folder: bool) -> Vec<Field> {
     let mut fields = vec![
         Field::new("every_minutes", l10n.tr("field-every-minutes"), FieldKind::Whole),
         Field::new("folder", l10n.tr("field-folder"), FieldKind::Text).optional(),
         Field::new("keep_last", l10n.tr("field-keep-last"), FieldKind::Whole),
         Field::new("keep_days", l10n.tr("field-keep-days"), FieldKind::Whole),
     ];
+    fields.retain(|field| has_folder || field.name != "folder");
     if scheduler.machine.nodes.iter().any(|node| matches!(node.location(), Some(Location::Postgres(_)))) {
         fields.push(Field::new("pg_dump", l10n.tr("field-pg-dump"), FieldKind::Flag));
     }
@@ -40,12 +43,29 @@ fn fields(l10n: &Localizer, scheduler: &BackupScheduler) -> Vec<Field> {
 
 fn form(l10n: &Localizer, scheduler: &BackupScheduler, schedule: &BackupSchedule) -> Form {
     Form::post("", PATH, vec![button("save", l10n.tr("save"))])
-        .fields(fields(l10n, scheduler))
+        .fields(fields(l10n, scheduler, schedule.folder.is_some()))
         .editing(&json!(schedule))
 }
 
-fn is_on_same_disk(folder: &Path, data: &Path) -> bool {
-    folder.metadata().ok().zip(data.metadata().ok()).is_some_and(|(folder, data)| folder.dev() == data.dev())
+/// Whether the loss of this machine would leave any backup.
+pub(super) fn leaves_machine(scheduler: &BackupScheduler, target: &BackupTarget) -> bool {
+    match target {
+        BackupTarget::Chosen(BackupPlace::S3(_)) => true,
+        BackupTarget::Chosen(BackupPlace::Folder(folder)) => !disk::is_built_in(folder, &scheduler.machine.data),
+        BackupTarget::Plain(copies) => {
+            copies.folder.is_dir() && !disk::is_built_in(&copies.folder, &scheduler.machine.data)
+        }
+        BackupTarget::Local(_) => false,
+    }
+}
+
+fn describe_rehearsal(page: &BackupsPage, Rehearsal { at_ms, outcome }: Rehearsal) -> String {
+    let l10n = &page.l10n;
+    let outcome = match outcome {
+        Ok(backup_ms) => l10n.tr_with("rehearsal-whole", [("time", l10n.time(backup_ms, &page.clock).into())]),
+        Err(why) => why,
+    };
+    format!("{}: {outcome}", l10n.time(at_ms, &page.clock))
 }
 
 pub(super) async fn sections(page: &BackupsPage) -> anyhow::Result<Vec<Section>> {
@@ -54,22 +74,42 @@ pub(super) async fn sections(page: &BackupsPage) -> anyhow::Result<Vec<Section>>
         return Ok(vec![Section::new(l10n.tr("stored")).note(l10n.tr("made-elsewhere"))]);
     };
     let schedule = scheduler.schedule().await?;
-    let table = TableOf::new(l10n.tr("stored"), scheduler.stored(&schedule).await?)
+    let target = scheduler.target(&schedule).await?;
+    let backups = scheduler.stored(&target).await?;
+    let mut table = TableOf::new(l10n.tr("stored"), &backups)
         .text(l10n.tr("column-at"), |backup| l10n.time(backup.at_ms, &page.clock))
-        .number(l10n.tr("column-megabytes"), |backup| l10n.count(backup.bytes.div_ceil(1_000_000)))
-        .text(l10n.tr("field-folder"), |backup| {
+        .number(l10n.tr("column-kilobytes"), |backup| l10n.count(backup.bytes.div_ceil(1_000)));
+    if matches!(target, BackupTarget::Plain(_)) {
+        table = table.text(l10n.tr("field-folder"), |backup| {
             Cell::text(backup.folder.file_name().unwrap_or_default().to_string_lossy().into_owned()).tone("wide")
         });
+    }
     let mut stored = Section::of(table.or(l10n.tr("stored-none")));
     if schedule.every_minutes == 0 {
         stored.note = l10n.tr("schedule-off");
-    } else if schedule.folder.as_ref().is_none_or(|folder| is_on_same_disk(folder, &scheduler.machine.data)) {
+    } else if !leaves_machine(scheduler, &target) {
         stored.note = l10n.tr("same-disk");
     }
+
     let failure = page.server.concerns.current().remove(&Concern::BackupFailed);
     stored.facts.extend(failure.map(|why| (l10n.tr("last-failure"), why)));
-    stored.facts.push((l10n.tr("stored-in"), scheduler.folder(&schedule).display().to_string()));
-    stored.forms.push(Form::post("", PATH, vec![button("back_up", l10n.tr("back-up"))]));
+    let (address, kind) = match &target {
+        BackupTarget::Chosen(place) => (place.address(), "kind-encrypted"),
+        BackupTarget::Local(folder) => (folder.display().to_string(), "kind-encrypted"),
+        BackupTarget::Plain(copies) => (copies.folder.display().to_string(), "kind-plain"),
+    };
+    stored.facts.push((l10n.tr("stored-in"), address));
+    stored.facts.push((l10n.tr("stored-as"), l10n.tr(kind)));
+    let rehearsal = scheduler.rehearsal.borrow().clone();
+    stored.facts.extend(rehearsal.map(|rehearsal| (l10n.tr("rehearsal-last"), describe_rehearsal(page, rehearsal))));
+
+    stored.links.push((l10n.tr("place-choose"), PLACE.to_owned()));
+    if !matches!(target, BackupTarget::Plain(_)) {
+        stored.links.push((l10n.tr("key-title"), KEY.to_owned()));
+    }
+    let mut buttons = vec![button("back_up", l10n.tr("back-up"))];
+    buttons.extend((!backups.is_empty()).then(|| button("rehearse", l10n.tr("rehearse"))));
+    stored.forms.push(Form::post("", PATH, buttons));
 
     Ok(vec![stored, schedule_section(l10n, scheduler, &schedule)])
 }
@@ -78,25 +118,38 @@ fn schedule_section(l10n: &Localizer, scheduler: &BackupScheduler, schedule: &Ba
     let mut section = Section::new(l10n.tr("schedule"));
     if scheduler.machine.schedule.is_some() {
         section.note = l10n.tr("schedule-in-file");
-        section.facts = vec![
-            (l10n.tr("field-every-minutes"), l10n.count(schedule.every_minutes)),
-            (l10n.tr("field-folder"), scheduler.folder(schedule).display().to_string()),
-        ];
+        section.facts = vec![(l10n.tr("field-every-minutes"), l10n.count(schedule.every_minutes))];
     } else {
-        section.note = l10n.tr("folder-help");
         section.forms.push(form(l10n, scheduler, schedule));
     }
     section
 }
 
+pub(super) fn scheduler_of<R>(page: &Page<R, BackupsState>) -> Result<BackupScheduler, HttpError> {
+    page.scheduler.clone().ok_or_else(|| HttpError::against_rules(page.tr("made-elsewhere")))
+}
+
+/// Returns false if the work goes on. `failure` is the key of the text that says why it has failed.
+async fn run_awhile(
+    l10n: &Localizer,
+    failure: &str,
+    work: impl Future<Output = anyhow::Result<()>> + 'static,
+) -> Result<bool, HttpError> {
+    let Ok(ended) = tokio::time::timeout(BACKUP_AWAITED, actix_web::rt::spawn(work)).await else { return Ok(false) };
+    let failed = |error: anyhow::Error| HttpError::conflict(l10n.tr_with(failure, [("why", error.to_string().into())]));
+    ended.map_err(HttpError::internal)?.map(|()| true).map_err(failed)
+}
+
 /// Returns false if the backup is still being made.
 pub(super) async fn back_up<R>(page: &Page<R, BackupsState>) -> Result<bool, HttpError> {
-    let scheduler = page.scheduler.clone().ok_or_else(|| HttpError::against_rules(page.tr("made-elsewhere")))?;
-    let making = actix_web::rt::spawn(async move { scheduler.back_up().await });
-    let Ok(made) = tokio::time::timeout(BACKUP_AWAITED, making).await else { return Ok(false) };
-    let failed =
-        |error: anyhow::Error| HttpError::conflict(page.l10n.tr_with("not-made", [("why", error.to_string().into())]));
-    made.map_err(HttpError::internal)?.map(|()| true).map_err(failed)
+    let scheduler = scheduler_of(page)?;
+    run_awhile(&page.l10n, "not-made", async move { scheduler.back_up().await }).await
+}
+
+/// Returns false if the backup is still being read.
+pub(super) async fn rehearse<R>(page: &Page<R, BackupsState>) -> Result<bool, HttpError> {
+    let scheduler = scheduler_of(page)?;
+    run_awhile(&page.l10n, "not-rehearsed", async move { scheduler.rehearse().await }).await
 }
 
 pub(super) async fn save(page: &BackupsPage, sent: &FormData) -> Result<(), HttpError> {
@@ -111,9 +164,12 @@ pub(super) async fn save(page: &BackupsPage, sent: &FormData) -> Result<(), Http
         return Err(stale);
     }
 
-    let values = forms::read(l10n, &fields(l10n, scheduler), sent)?;
+    let values = forms::read(l10n, &fields(l10n, scheduler, true), sent)?;
     let schedule: BackupSchedule = serde_json::from_value(values.into()).map_err(HttpError::internal)?;
     check_schedule(l10n, &schedule)?;
+    if let Some(folder) = &schedule.folder {
+        mark_folder(l10n, scheduler, folder).await?;
+    }
 
     let stored = async {
         let transaction = page.server.database.begin().await?;
@@ -133,11 +189,11 @@ fn check_schedule(l10n: &Localizer, schedule: &BackupSchedule) -> Result<(), Htt
         let limits = [("minutes", EVERY_MINUTES_MAX.into()), ("max", KEPT_MAX.into())];
         return Err(HttpError::against_rules(l10n.tr_with("schedule-limits", limits)));
     }
+    Ok(())
+}
 
-    let is_usable = |folder: &Path| {
-        folder.is_absolute() && folder.is_dir() && nix::unistd::access(folder, nix::unistd::AccessFlags::W_OK).is_ok()
-    };
-    if !schedule.folder.as_deref().is_none_or(is_usable) {
+pub(super) async fn mark_folder(l10n: &Localizer, scheduler: &BackupScheduler, folder: &Path) -> Result<(), HttpError> {
+    if !folder.is_absolute() || scheduler.mark_disk(folder).await.is_err() {
         return Err(HttpError::against_rules(l10n.tr("folder-unusable")));
     }
     Ok(())

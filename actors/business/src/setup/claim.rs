@@ -6,11 +6,13 @@ use actix_web::{HttpRequest, HttpResponse};
 use askama::Template;
 use domain::require;
 use domain::validation::{ValidationError, check_text};
+use web::address::with_query;
 use web::authentication::Authenticator;
 use web::body::FormBody;
 use web::forms::FormData;
 use web::http_error::HttpResult;
 use web::page::AppState;
+use web::page_layout::redirect;
 use web::password::{PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN};
 use web::texts::{Language, Localizer};
 
@@ -33,7 +35,7 @@ impl ClaimTemplate<'_> {
     }
 }
 
-fn form_of(request: &HttpRequest, values: FormData) -> FormState {
+pub(super) fn form_of(request: &HttpRequest, values: FormData) -> FormState {
     FormState::new(Localizer::new(SetupState::texts(), Language::of(request)), values)
 }
 
@@ -41,7 +43,7 @@ fn render(form: &FormState) -> HttpResult {
     Ok(form.with_status(render_step(&form.l10n, None, None, &ClaimTemplate { form, is_link_valid: true })?))
 }
 
-fn render_dead_link(form: &FormState) -> HttpResult {
+pub(super) fn render_dead_link(form: &FormState) -> HttpResult {
     let mut page = render_step(&form.l10n, None, None, &ClaimTemplate { form, is_link_valid: false })?;
     *page.status_mut() = actix_web::http::StatusCode::FORBIDDEN;
     Ok(page)
@@ -82,6 +84,9 @@ pub(super) async fn save(
         Err(invalid) => return render(&FormState { error: Some(FormError::Field(invalid)), ..form }),
     };
 
+    if setup.first_run.is_restoring() {
+        return Ok(redirect(&with_query(super::restore::PATH, [("key", key)])));
+    }
     if !setup.first_run.spend_key(key) {
         return render_dead_link(&form);
     }

@@ -11,6 +11,8 @@ use messages::v1::licence::Product;
 use tokio::sync::watch;
 use web::authentication::hash_of;
 
+use super::restore::{RestoreFailure, RestoreProgress, RestoreRequest};
+
 /// A store server and a till create their databases at the first start, which takes seconds on cheap flash.
 const STORE_START_DEADLINE: Duration = Duration::from_secs(60);
 
@@ -25,6 +27,7 @@ pub struct FirstRun {
     key: Arc<Mutex<Option<String>>>,
     is_store_wanted: watch::Sender<bool>,
     running: watch::Sender<Option<RunningStore>>,
+    restore: watch::Sender<RestoreProgress>,
 }
 
 /// The store server of this process, once it runs.
@@ -73,6 +76,7 @@ impl FirstRun {
             key: Arc::default(),
             is_store_wanted: watch::Sender::default(),
             running: watch::Sender::default(),
+            restore: watch::Sender::default(),
         }
     }
 
@@ -106,6 +110,37 @@ impl FirstRun {
     /// Waits until a step needs the store server. Until then the owner can still change the kind of business.
     pub async fn wait_until_store_needed(&self) {
         self.is_store_wanted.subscribe().wait_for(|is_wanted| *is_wanted).await.ok();
+    }
+
+    /// Calls `fetch` for each restore that the owner asks for, until it returns the time of a whole backup.
+    pub async fn wait_for_restore(&self, fetch: impl AsyncFn(RestoreRequest) -> Result<i64, RestoreFailure>) {
+        let mut progress = self.restore.subscribe();
+        loop {
+            let current = progress.borrow_and_update().clone();
+            let RestoreProgress::Fetching(asked) = current else {
+                progress.changed().await.ok();
+                continue;
+            };
+            match fetch(asked.clone()).await {
+                Ok(backup_ms) => return drop(self.restore.send_replace(RestoreProgress::Fetched { backup_ms })),
+                Err(failure) => drop(self.restore.send_replace(RestoreProgress::Failed(asked, failure))),
+            }
+        }
+    }
+
+    /// It changes nothing while another restore is under way.
+    pub(super) fn ask_to_restore(&self, asked: RestoreRequest) {
+        if !self.is_restoring() {
+            self.restore.send_replace(RestoreProgress::Fetching(asked));
+        }
+    }
+
+    pub(super) fn is_restoring(&self) -> bool {
+        matches!(*self.restore.borrow(), RestoreProgress::Fetching(_) | RestoreProgress::Fetched { .. })
+    }
+
+    pub(super) fn restore_progress(&self) -> RestoreProgress {
+        self.restore.borrow().clone()
     }
 
     pub fn store_started(&self, store: RunningStore) {

@@ -239,7 +239,7 @@ fn explain_damage(error: DbErr) -> DbErr {
     }
 }
 
-async fn begin(writer: &DatabaseConnection) -> Result<DatabaseTransaction, DbErr> {
+pub(crate) async fn begin(writer: &DatabaseConnection) -> Result<DatabaseTransaction, DbErr> {
     let options =
         TransactionOptions { sqlite_transaction_mode: Some(SqliteTransactionMode::Immediate), ..Default::default() };
     begin_with(writer, options).await

@@ -11,6 +11,7 @@ pub mod changes;
 pub mod counters;
 pub mod database;
 pub mod filter;
+pub mod frozen;
 pub mod incidents;
 pub mod lease;
 pub mod lookup;

@@ -1,7 +1,7 @@
 //! Keeps uploads between the steps of their import, so that any process can go on with them, also after a restart.
 
-use runtime::clock::Clock;
 use db::{Executor, QueryExt};
+use runtime::clock::Clock;
 use sea_orm::{DbErr, FromQueryResult, Value};
 use serde::{Deserialize, Serialize};
 
@@ -131,8 +131,13 @@ pub(crate) async fn insert(
          OR (subject = $3 AND state = '{WAITING}' AND target = $4 AND who = $5) \
          OR (subject = $3 AND id NOT IN (SELECT id FROM import_run WHERE subject = $3 ORDER BY id DESC LIMIT {RUNS_MAX}))"
     );
-    let values: [Value; 5] =
-        [(trusted_ms - KEPT_MS_MAX).into(), (trusted_ms - WAITING_MS_MAX).into(), subject.into(), target.into(), who.into()];
+    let values: [Value; 5] = [
+        (trusted_ms - KEPT_MS_MAX).into(),
+        (trusted_ms - WAITING_MS_MAX).into(),
+        subject.into(),
+        target.into(),
+        who.into(),
+    ];
     db::sql(outdated, values).execute(db).await?;
 
     let text = "INSERT INTO import_run (id, subject, target, who, name, state, at_ms, options, outcome, content) \

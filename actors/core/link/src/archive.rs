@@ -7,7 +7,6 @@
 
 use std::time::Duration;
 
-use runtime::clock::{Clock, TrustedTime};
 use chrono::TimeDelta;
 use db::bulk::{self, UpsertSpec};
 use db::database::Database;
@@ -15,6 +14,7 @@ use db::writes::Writes;
 use db::{Executor, QueryExt, SelectExt};
 use messages::codec::stored;
 use migrations::link::document_block;
+use runtime::clock::{Clock, TrustedTime};
 use sea_orm::{ColumnTrait, Condition, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 
 use crate::chain::{ChainHash, ChainPosition, signed};

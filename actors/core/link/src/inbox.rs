@@ -14,7 +14,6 @@ mod planning;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use runtime::clock::Clock;
 use db::database::Database;
 use db::lease::{FenceError, LeaseLost};
 use db::partitions::PartitionShare;
@@ -24,6 +23,7 @@ use domain::ids::{StoreId, TillId};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use migrations::link::inbox_cursor;
+use runtime::clock::Clock;
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{ActiveValue::Set, DatabaseTransaction, DbErr, EntityTrait, FromQueryResult, Value};
 

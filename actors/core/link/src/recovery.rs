@@ -7,12 +7,12 @@
 
 use std::time::Duration;
 
-use runtime::clock::Clock;
 use db::database::Database;
 use db::{QueryExt, SelectExt};
 use domain::ids::{StoreId, TillId};
 use futures_util::future::BoxFuture;
 use migrations::link::recovery;
+use runtime::clock::Clock;
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{ActiveValue::Set, ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter};
 

@@ -93,7 +93,8 @@ impl HttpError {
     pub(crate) fn token_expired(expiry_ms: i64) -> HttpError {
         let day = chrono::DateTime::from_timestamp_millis(expiry_ms).unwrap_or_default().date_naive();
         let refusal = HttpError::new(StatusCode::UNAUTHORIZED, "OS-1001", "");
-        HttpError { key: Some("refusal-token-expired"), args: vec![("day", day.to_string())], ..refusal }.with_english_text()
+        HttpError { key: Some("refusal-token-expired"), args: vec![("day", day.to_string())], ..refusal }
+            .with_english_text()
     }
 
     pub fn right_missing(principal: &Principal, right: Right) -> HttpError {

@@ -94,7 +94,8 @@ async fn confirm(page: &ClockPage, at_ms: i64) -> Vec<String> {
         nodes.push(&page.ports.name);
     }
 
-    let orders = nodes.iter().map(|node| page.order(node, NodeAction::ConfirmClock { at_ms }, &page.principal.name, ""));
+    let orders =
+        nodes.iter().map(|node| page.order(node, NodeAction::ConfirmClock { at_ms }, &page.principal.name, ""));
     let outcomes = join_all(orders).await;
     nodes.iter().zip(outcomes).filter(|(_, outcome)| outcome.is_err()).map(|(node, _)| (*node).to_owned()).collect()
 }
@@ -114,6 +115,9 @@ pub(super) async fn submit(page: ClockPage, FormBody(form): FormBody<ClockConfir
     render(&page, Flash::refused(refusal, Vec::new()))
 }
 
-pub(super) async fn confirm_by_api(page: ClockPage, Json(body): Json<ClockConfirmation>) -> JsonResult<ConfirmationOutcome> {
+pub(super) async fn confirm_by_api(
+    page: ClockPage,
+    Json(body): Json<ClockConfirmation>,
+) -> JsonResult<ConfirmationOutcome> {
     Ok(JsonResponse::ok(&ConfirmationOutcome { in_doubt: confirm(&page, body.at_ms).await }))
 }

@@ -3,7 +3,7 @@
 use licence::documents::{AfterGrace, Licence};
 use licence::grace::{GraceStage, LicenceFault, fault};
 use licence::reason::LicenceReason;
-use licence::time::{DAY_MS, MINUTE_MS, LicenceTime};
+use licence::time::{DAY_MS, LicenceTime, MINUTE_MS};
 use proptest::prelude::*;
 
 use crate::chain::{START_MS, SeatModel, cases, terms};

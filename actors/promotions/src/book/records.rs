@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use runtime::clock::TrustedTime;
 use chrono::NaiveDateTime;
 use domain::prices::{PriceDocument, PriceEntry};
 use domain::promotion::Promotion;
@@ -11,6 +10,7 @@ use domain::validation_error;
 use link::datasets::{self, ROW_BYTES_MAX};
 use messages::codec::to_body;
 use messages::v1::promotions::{PRICES, PROMOTIONS};
+use runtime::clock::TrustedTime;
 use sea_orm::DatabaseTransaction;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -137,7 +137,12 @@ impl BookRecord for Promotion {
         }
     }
 
-    async fn publish(&self, transaction: &DatabaseTransaction, _: NaiveDateTime, _: TrustedTime) -> Result<(), BookError> {
+    async fn publish(
+        &self,
+        transaction: &DatabaseTransaction,
+        _: NaiveDateTime,
+        _: TrustedTime,
+    ) -> Result<(), BookError> {
         if link::datasets::read::count(transaction, PROMOTIONS).await? >= AT_TILLS_MAX as u64 {
             return Err(validation_error!("", "bad-too-many", max = AT_TILLS_MAX).into());
         }
@@ -168,7 +173,12 @@ impl BookRecord for PriceDocument {
         self.until = None;
     }
 
-    async fn publish(&self, transaction: &DatabaseTransaction, now: NaiveDateTime, trusted: TrustedTime) -> Result<(), BookError> {
+    async fn publish(
+        &self,
+        transaction: &DatabaseTransaction,
+        now: NaiveDateTime,
+        trusted: TrustedTime,
+    ) -> Result<(), BookError> {
         let item_count = self.rows.iter().map(|row| &row.item).collect::<BTreeSet<_>>().len();
         let version = datasets::version(transaction, PRICES).await? + item_count as u64;
         let mut prices_by_item =

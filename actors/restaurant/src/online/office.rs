@@ -12,7 +12,6 @@ mod sync;
 use std::sync::Arc;
 use std::time::Duration;
 
-use runtime::clock::TrustedTime;
 use db::QueryExt;
 use db::database::Database;
 use domain::require;
@@ -21,6 +20,7 @@ use futures_util::future::BoxFuture;
 use program::feature::{NodeContext, Registration};
 use program::recovery::{FeatureRecovery, RedoOutcome};
 use runtime::clock::Clock;
+use runtime::clock::TrustedTime;
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::Strategy;
 use sea_orm::{DatabaseTransaction, DbErr};

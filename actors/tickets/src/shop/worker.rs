@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use runtime::clock::TrustedTime;
 use chrono::TimeDelta;
 use db::QueryExt;
 use devices::checkout::ProviderError;
 use futures_util::future::join_all;
+use runtime::clock::TrustedTime;
 use runtime::node::Tree;
 use runtime::periodic_task::PeriodicTask;
 
@@ -45,7 +45,9 @@ pub(super) fn register(tree: &mut Tree, shop: &TicketShop) {
     let auditing = shop.clone();
     tree.child(PeriodicTask::spec("shop/audit", AUDIT_INTERVAL, AUDIT_INTERVAL, async move || auditing.audit().await));
     let pruning = shop.clone();
-    tree.child(PeriodicTask::spec("shop/prune", UPKEEP_INTERVAL, UPKEEP_INTERVAL, async move || pruning.prune(pruning.clock.trusted()).await));
+    tree.child(PeriodicTask::spec("shop/prune", UPKEEP_INTERVAL, UPKEEP_INTERVAL, async move || {
+        pruning.prune(pruning.clock.trusted()).await
+    }));
 }
 
 impl TicketShop {

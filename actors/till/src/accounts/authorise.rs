@@ -235,8 +235,11 @@ fn last_chars(number: &str) -> String {
 
 /// Returns the processing centre's decline as an error, with the available amount.
 pub(crate) fn declined(decline: &Declined) -> TillError {
-    let mut text =
-        if decline.is_unchecked_card() { "the card cannot be checked now".to_owned() } else { decline.code.to_string() };
+    let mut text = if decline.is_unchecked_card() {
+        "the card cannot be checked now".to_owned()
+    } else {
+        decline.code.to_string()
+    };
     if let Some(available) = decline.available {
         text.push_str(&format!(": {available} can be taken"));
     }

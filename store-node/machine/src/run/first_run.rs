@@ -1,5 +1,6 @@
 //! The terminal's side of the first run: it shows the one-time link, and holds the store back until its kind is chosen.
 
+mod restoring;
 mod samples;
 
 use std::net::{IpAddr, SocketAddr};
@@ -15,8 +16,19 @@ use crate::nodes::{self, ServerNode};
 use crate::settings::{self, StoreSettings};
 use crate::touch::TouchServer;
 
-/// Says where to go on in a browser, and returns when the store server can start.
-pub(super) async fn guide(first_run: &FirstRun, head_office: &HqNode, settings: &StoreSettings) -> anyhow::Result<()> {
+#[derive(PartialEq, Eq)]
+pub(super) enum GuideEnd {
+    StoreNeeded,
+    /// The process must stop, so that the backup can take the place of its data.
+    BackupFetched,
+}
+
+/// Says where to go on in a browser, and returns when the store server can start or a backup is to be restored.
+pub(super) async fn guide(
+    first_run: &FirstRun,
+    head_office: &HqNode,
+    settings: &StoreSettings,
+) -> anyhow::Result<GuideEnd> {
     let is_claimed = access::people::count(&head_office.database().reader).await? > 0;
     let path = if is_claimed { "/".to_owned() } else { first_run.issue_link() };
     // The till's screen covers the invitation, and is of no use before there is a cashier.
@@ -32,10 +44,13 @@ pub(super) async fn guide(first_run: &FirstRun, head_office: &HqNode, settings: 
     };
 
     eprintln!("{}", invitation(stage, &addresses(head_office, settings), &path));
-    if !can_sell {
-        first_run.wait_until_store_needed().await;
+    if can_sell {
+        return Ok(GuideEnd::StoreNeeded);
     }
-    Ok(())
+    tokio::select! {
+        () = first_run.wait_until_store_needed() => Ok(GuideEnd::StoreNeeded),
+        () = restoring::wait_for_backup(first_run) => Ok(GuideEnd::BackupFetched),
+    }
 }
 
 enum SetupStage {

@@ -4,7 +4,6 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use runtime::clock::ClockGuard;
 use anyhow::Context;
 use cashier::CashierScreen;
 use cashier::pole::PoleDisplay;
@@ -23,6 +22,7 @@ use messages::v1::catalogue::DATASETS;
 use messages::v1::view::TillView;
 use migrations::TillMigrator;
 use restaurant::tree::TillDesk;
+use runtime::clock::ClockGuard;
 use runtime::node::{ChildRef, Tree};
 use runtime::spec::{ChildSpec, Overflow, Strategy};
 use tickets::office::BoxOfficeHandle;

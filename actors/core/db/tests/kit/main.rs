@@ -4,6 +4,7 @@
 
 mod failover;
 mod files;
+mod frozen;
 mod leases;
 mod months;
 mod queries;

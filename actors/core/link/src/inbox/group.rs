@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
-use runtime::clock::Clock;
 use db::bulk::{self, UpsertSpec};
 use db::database::Database;
 use db::lookup::{self, LookupSpec};
 use db::partitions::PartitionShare;
 use db::writes::Writes;
+use runtime::clock::Clock;
 use sea_orm::{DatabaseTransaction, FromQueryResult, Value};
 
 use super::origins::{ChainStart, OriginHeads};

@@ -49,7 +49,9 @@ impl ClockTrust {
 
     pub(super) fn after(self, interval: Interval, machine_ms: i64) -> ClockTrust {
         let passed_ms = match interval {
-            Interval::Ran { passed_ms } | Interval::Booting { passed_ms } if passed_ms <= STOP_MAX_MS => passed_ms.max(0),
+            Interval::Ran { passed_ms } | Interval::Booting { passed_ms } if passed_ms <= STOP_MAX_MS => {
+                passed_ms.max(0)
+            }
             _ => 0,
         };
         let expected_ms = self.trusted_ms.saturating_add(passed_ms);

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use runtime::clock::TrustedTime;
 use db::changes::LoggedChange;
 use db::trail::{self, Redo, TrailAction};
 use db::{Executor, QueryExt};
 use domain::validation_error;
+use runtime::clock::TrustedTime;
 use sea_orm::{DatabaseTransaction, DbErr};
 use serde_json::json;
 use uuid::Uuid;

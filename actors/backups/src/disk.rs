@@ -1,0 +1,36 @@
+//! Tells a backup disk from the bare folder that remains when it is unplugged.
+
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
+
+use anyhow::{Context, ensure};
+
+const MARKER_FILE: &str = ".openstore-backups";
+
+/// Whether `folder` is on the disk of `data` or on that of the system.
+pub(crate) fn is_built_in(folder: &Path, data: &Path) -> bool {
+    let device = |path: &Path| path.metadata().ok().map(|metadata| metadata.dev());
+    device(folder).is_some() && [device(data), device(Path::new("/"))].contains(&device(folder))
+}
+
+/// Remembers that backups belong on the disk that `folder` is on now.
+pub(crate) fn mark(folder: &Path) -> anyhow::Result<()> {
+    ensure!(folder.is_dir(), "the folder {} does not exist", folder.display());
+    let marker = folder.join(MARKER_FILE);
+    if marker.is_file() {
+        return Ok(());
+    }
+    let text = "OpenStore knows its backup disk by this file.\n";
+    std::fs::write(&marker, text).with_context(|| format!("{} cannot be written", folder.display()))
+}
+
+/// Fails unless a folder that was marked still is. Another outside disk in its place is taken for a replacement.
+pub(crate) fn require_connected(folder: &Path, data: &Path) -> anyhow::Result<()> {
+    ensure!(folder.is_dir(), "the folder {} does not exist: connect its disk", folder.display());
+    ensure!(
+        folder.join(MARKER_FILE).is_file() || !is_built_in(folder, data),
+        "the backup disk is not connected: {} lacks its file {MARKER_FILE}",
+        folder.display()
+    );
+    Ok(())
+}

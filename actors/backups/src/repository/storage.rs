@@ -1,0 +1,162 @@
+//! Stores whole files under names, in a folder or in a bucket.
+
+use std::fs::{self, File};
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, ensure};
+use runtime::disk::{Disk, SCARCE_PERCENT};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tokio::task::spawn_blocking;
+
+use super::s3::{S3Bucket, S3Folder};
+use crate::copying::create_private;
+
+/// No file of a repository is larger.
+pub(super) const OBJECT_BYTES_MAX: usize = 80 << 20;
+
+/// Says where encrypted backups go.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[schemars(inline)]
+pub enum BackupPlace {
+    /// The whole path of a folder on the server, on another disk than its data.
+    Folder(PathBuf),
+    S3(S3Bucket),
+}
+
+impl BackupPlace {
+    /// Names the place without its secrets.
+    pub(crate) fn address(&self) -> String {
+        match self {
+            BackupPlace::Folder(folder) => folder.display().to_string(),
+            BackupPlace::S3(bucket) => bucket.address.clone(),
+        }
+    }
+}
+
+/// The folder of one repository.
+#[derive(Clone)]
+pub(super) enum Storage {
+    Folder(PathBuf),
+    S3(Box<S3Folder>),
+}
+
+pub(super) struct StoredObject {
+    /// It is without its folder.
+    pub(super) name: String,
+    pub(super) bytes: u64,
+}
+
+impl Storage {
+    pub(super) fn new(place: &BackupPlace, folder: &str) -> anyhow::Result<Storage> {
+        Ok(match place {
+            BackupPlace::Folder(place) => Storage::Folder(place.join(folder)),
+            BackupPlace::S3(bucket) => Storage::S3(Box::new(S3Folder::new(bucket, folder)?)),
+        })
+    }
+
+    pub(super) fn address_of(&self, path: &str) -> PathBuf {
+        match self {
+            Storage::Folder(folder) => folder.join(path),
+            Storage::S3(folder) => folder.place_address().into(),
+        }
+    }
+
+    /// The file is whole or absent, also after a power cut.
+    pub(super) async fn put(&self, path: &str, bytes: Vec<u8>) -> anyhow::Result<()> {
+        match self {
+            Storage::Folder(folder) => {
+                let folder = folder.clone();
+                let path = path.to_owned();
+                spawn_blocking(move || write_durably(&folder, &path, &bytes)).await?
+            }
+            Storage::S3(folder) => folder.put(path, bytes).await,
+        }
+    }
+
+    pub(super) async fn get(&self, path: &str) -> anyhow::Result<Option<Vec<u8>>> {
+        match self {
+            Storage::Folder(folder) => {
+                let file = folder.join(path);
+                let is_too_large = file.metadata().is_ok_and(|found| found.len() > OBJECT_BYTES_MAX as u64);
+                match is_too_large {
+                    true => Ok(None),
+                    false => unless_missing(tokio::fs::read(&file).await, &file),
+                }
+            }
+            Storage::S3(folder) => folder.get(path).await,
+        }
+    }
+
+    pub(super) async fn delete(&self, path: &str) -> anyhow::Result<()> {
+        match self {
+            Storage::Folder(folder) => {
+                let file = folder.join(path);
+                unless_missing(tokio::fs::remove_file(&file).await, &file).map(drop)
+            }
+            Storage::S3(folder) => folder.delete(path).await,
+        }
+    }
+
+    pub(super) async fn list(&self, subfolder: &str) -> anyhow::Result<Vec<StoredObject>> {
+        match self {
+            Storage::Folder(folder) => {
+                let listed = folder.join(subfolder);
+                spawn_blocking(move || list_folder(&listed)).await?
+            }
+            Storage::S3(folder) => folder.list(subfolder).await,
+        }
+    }
+
+    /// Whether the place has another folder whose name begins with `prefix`.
+    pub(super) async fn has_other_folder(&self, prefix: &str) -> anyhow::Result<bool> {
+        match self {
+            Storage::Folder(folder) => {
+                let place = folder.parent().unwrap_or(folder);
+                ensure!(place.is_dir(), "the folder {} does not exist", place.display());
+                let is_other = |entry: &StoredObject| entry.name.starts_with(prefix) && !folder.ends_with(&entry.name);
+                Ok(list_folder(place)?.iter().any(is_other))
+            }
+            Storage::S3(folder) => folder.has_other_folder(prefix).await,
+        }
+    }
+}
+
+fn unless_missing<T>(result: io::Result<T>, path: &Path) -> anyhow::Result<Option<T>> {
+    match result {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+        result => result.map(Some).with_context(|| format!("{} cannot be used", path.display())),
+    }
+}
+
+fn write_durably(folder: &Path, path: &str, bytes: &[u8]) -> anyhow::Result<()> {
+    // Backups often share a disk with a till, which stops selling when that is full.
+    let place = folder.parent().unwrap_or(folder);
+    let space = Disk::of(place).space().filter(|space| space.total > 0);
+    let is_full = space.is_some_and(|space| (space.used + bytes.len() as u64) * 100 / space.total >= SCARCE_PERCENT);
+    ensure!(!is_full, "the disk of {} has no room for another backup", place.display());
+
+    let unfinished = folder.join("unfinished.new");
+    let target = folder.join(path);
+    let subfolder = target.parent().unwrap_or(folder);
+    let mut file = create_private(&unfinished)?;
+    let written = (|| {
+        file.write_all(bytes)?;
+        file.sync_all()?;
+        fs::create_dir_all(subfolder)?;
+        fs::rename(&unfinished, &target)?;
+        File::open(subfolder)?.sync_all()
+    })();
+    written.with_context(|| format!("{} cannot be written", target.display()))
+}
+
+fn list_folder(folder: &Path) -> anyhow::Result<Vec<StoredObject>> {
+    let mut objects = Vec::new();
+    for entry in unless_missing(fs::read_dir(folder), folder)?.into_iter().flatten() {
+        let entry = entry?;
+        objects.push(StoredObject { name: entry.file_name().to_string_lossy().into(), bytes: entry.metadata()?.len() });
+    }
+    Ok(objects)
+}

@@ -1,0 +1,85 @@
+//! What a server remembers about its encrypted backups: their place, their key, and which ones there are.
+
+use std::io::Write;
+use std::path::{Path, PathBuf};
+
+use db::database::Database;
+use db::{Executor, node_settings};
+use sea_orm::DbErr;
+use serde::{Deserialize, Serialize};
+
+use crate::copying::create_private;
+use crate::repository::{BackupPlace, RecoveryKey};
+use crate::schedule::StoredBackup;
+
+const SETTING: &str = "backup_setup";
+const KEY_SETTING: &str = "backup_key";
+const STORED_SETTING: &str = "backup_list";
+const MARKED_SETTING: &str = "backup_disk";
+/// The key is also in this file of the server's folder, because a restore needs it when the database is damaged.
+pub(crate) const KEY_FILE: &str = "recovery-key.txt";
+
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct BackupSetup {
+    pub(crate) place: Option<BackupPlace>,
+    /// Somebody has said that the key is kept away from the machine.
+    pub(crate) is_key_kept: bool,
+    /// Somebody has chosen to go on without a place.
+    pub(crate) is_place_declined: bool,
+}
+
+impl BackupSetup {
+    pub(crate) async fn read(db: &dyn Executor) -> Result<BackupSetup, DbErr> {
+        node_settings::read(db, SETTING).await
+    }
+
+    pub(crate) async fn write(&self, db: &dyn Executor) -> Result<(), DbErr> {
+        node_settings::write(db, SETTING, self).await
+    }
+}
+
+/// Makes the key when it is first needed. It never changes, so one sheet of paper serves for every place.
+pub(crate) async fn recovery_key(database: &Database, folder: &Path) -> anyhow::Result<RecoveryKey> {
+    let in_file = key_in(folder);
+    let transaction = database.begin().await?;
+    let mut stored = node_settings::read_for_update::<String>(&transaction, KEY_SETTING).await?;
+    let key = match stored.get("key") {
+        Some(text) => text.parse()?,
+        // A database from before the first encrypted backup may have been restored.
+        None => in_file.clone().unwrap_or_else(RecoveryKey::generate),
+    };
+    stored.insert("key".to_owned(), key.reveal());
+    node_settings::write(&transaction, KEY_SETTING, &stored).await?;
+    transaction.commit().await?;
+
+    if in_file.is_none_or(|known| known.reveal() != key.reveal()) {
+        let mut file = create_private(&folder.join(KEY_FILE))?;
+        writeln!(file, "{}", key.reveal())?;
+        file.sync_all()?;
+    }
+    Ok(key)
+}
+
+/// Reads the key from a server's folder.
+pub(crate) fn key_in(folder: &Path) -> Option<RecoveryKey> {
+    std::fs::read_to_string(folder.join(KEY_FILE)).ok()?.parse().ok()
+}
+
+/// The list is as of the last attempt, so that pages need not ask a slow or absent place.
+pub(crate) async fn stored(db: &dyn Executor) -> Result<Vec<StoredBackup>, DbErr> {
+    node_settings::read(db, STORED_SETTING).await.map(StoredBackup::newest_first)
+}
+
+pub(crate) async fn set_stored(db: &dyn Executor, backups: &[StoredBackup]) -> Result<(), DbErr> {
+    node_settings::write(db, STORED_SETTING, &backups).await
+}
+
+/// Returns the folder whose disk was last [marked](crate::disk::mark).
+pub(crate) async fn marked_folder(db: &dyn Executor) -> Result<Option<PathBuf>, DbErr> {
+    node_settings::read(db, MARKED_SETTING).await
+}
+
+pub(crate) async fn set_marked_folder(db: &dyn Executor, folder: &Path) -> Result<(), DbErr> {
+    node_settings::write(db, MARKED_SETTING, &folder).await
+}

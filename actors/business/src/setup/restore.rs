@@ -1,0 +1,156 @@
+//! The other way from the one-time link: the owner names the backups of a lost machine, and this one takes its place.
+
+use actix_web::HttpRequest;
+use actix_web::http::header::{HeaderValue, REFRESH};
+use actix_web::web::{Data, Query};
+use askama::Template;
+use chrono::NaiveDateTime;
+use domain::validation::ValidationError;
+use domain::{require, validation_error};
+use runtime::clock::Clock;
+use web::body::FormBody;
+use web::forms::FormData;
+use web::http_error::HttpResult;
+use web::page_layout::redirect;
+
+use super::claim::{form_of, render_dead_link};
+use super::{SetupState, render_step};
+use crate::settings::form::{FormError, FormState};
+
+pub(super) const PATH: &str = "/start/restore";
+const FIELDS: [&str; 6] = ["place", "access_key", "secret_key", "region", "recovery_key", "until"];
+const FIELD_BYTES_MAX: usize = 1_000;
+
+/// The owner has typed this. `place` is a folder or the address of a bucket.
+#[derive(Clone)]
+pub struct RestoreRequest {
+    pub place: String,
+    pub access_key: String,
+    pub secret_key: String,
+    pub region: String,
+    pub recovery_key: String,
+    /// The newest backup up to this minute of the machine's clock is wanted.
+    pub until: Option<NaiveDateTime>,
+}
+
+#[derive(Clone)]
+pub enum RestoreFailure {
+    MistypedKey,
+    OtherKey,
+    NoBackups,
+    /// It names the file.
+    Damaged(String),
+    /// It gives the reason in English.
+    Unreadable(String),
+}
+
+#[derive(Clone, Default)]
+pub(super) enum RestoreProgress {
+    #[default]
+    NotAsked,
+    Fetching(RestoreRequest),
+    Failed(RestoreRequest, RestoreFailure),
+    /// The backup of this time, in Unix milliseconds, is whole.
+    Fetched {
+        backup_ms: i64,
+    },
+}
+
+#[derive(Template)]
+#[template(path = "setup_restore.html")]
+struct RestoreTemplate<'a> {
+    form: &'a FormState,
+    /// While there is one, it stands in place of the form.
+    status: Option<String>,
+    is_fetched: bool,
+}
+
+impl RestoreFailure {
+    fn into_error(self) -> ValidationError {
+        match self {
+            RestoreFailure::MistypedKey => validation_error!("recovery_key", "bad-recovery-key"),
+            RestoreFailure::OtherKey => validation_error!("recovery_key", "bad-recovery-key-other"),
+            RestoreFailure::NoBackups => validation_error!("place", "bad-backup-none"),
+            RestoreFailure::Damaged(file) => validation_error!("until", "bad-backup-damaged", file = file),
+            RestoreFailure::Unreadable(why) => validation_error!("place", "bad-backup-place", why = why),
+        }
+    }
+}
+
+impl RestoreRequest {
+    fn read(form: &FormState) -> Result<RestoreRequest, ValidationError> {
+        for name in FIELDS {
+            require!(form.value(name).len() <= FIELD_BYTES_MAX, name, "bad-backup-too-long");
+        }
+        require!(!form.value("place").is_empty(), "place", "bad-backup-none");
+        let until = Some(form.value("until")).filter(|typed| !typed.is_empty());
+        let until = until.map(|typed| NaiveDateTime::parse_from_str(typed, "%Y-%m-%dT%H:%M")).transpose();
+        let text = |name| form.value(name).to_owned();
+        Ok(RestoreRequest {
+            place: text("place"),
+            access_key: text("access_key"),
+            secret_key: text("secret_key"),
+            region: text("region"),
+            recovery_key: text("recovery_key"),
+            until: until.map_err(|_| validation_error!("until", "bad-backup-time"))?,
+        })
+    }
+
+    fn into_values(self) -> FormData {
+        let until = self.until.map(|until| until.format("%Y-%m-%dT%H:%M").to_string()).unwrap_or_default();
+        let values = [self.place, self.access_key, self.secret_key, self.region, self.recovery_key, until];
+        FIELDS.into_iter().map(str::to_owned).zip(values).collect()
+    }
+}
+
+fn render_form(form: &FormState) -> HttpResult {
+    Ok(form.with_status(render_step(
+        &form.l10n,
+        None,
+        None,
+        &RestoreTemplate { form, status: None, is_fetched: false },
+    )?))
+}
+
+pub(super) async fn page(request: HttpRequest, setup: Data<SetupState>, Query(query): Query<FormData>) -> HttpResult {
+    let mut form = form_of(&request, query);
+    if !setup.first_run.is_key(form.value("key")) {
+        return render_dead_link(&form);
+    }
+
+    let l10n = &form.l10n;
+    let progress = setup.first_run.restore_progress();
+    let (status, refresh) = match progress.clone() {
+        RestoreProgress::NotAsked => return render_form(&form),
+        RestoreProgress::Failed(asked, failure) => {
+            form.values.extend(asked.into_values());
+            return render_form(&FormState { error: Some(FormError::Field(failure.into_error())), ..form });
+        }
+        RestoreProgress::Fetching(_) => (l10n.tr("restore-fetching"), "2"),
+        RestoreProgress::Fetched { backup_ms } => {
+            let time = l10n.time(backup_ms, &Clock::system());
+            (l10n.tr_with("restore-fetched", [("time", time.into())]), "20; url=/backups")
+        }
+    };
+    let is_fetched = matches!(progress, RestoreProgress::Fetched { .. });
+    let mut page = render_step(l10n, None, None, &RestoreTemplate { form: &form, status: Some(status), is_fetched })?;
+    page.headers_mut().insert(REFRESH, HeaderValue::from_static(refresh));
+    Ok(page)
+}
+
+pub(super) async fn save(
+    request: HttpRequest,
+    setup: Data<SetupState>,
+    FormBody(sent): FormBody<FormData>,
+) -> HttpResult {
+    let form = form_of(&request, sent);
+    let key = form.value("key");
+    if !setup.first_run.is_key(key) {
+        return render_dead_link(&form);
+    }
+    match RestoreRequest::read(&form) {
+        Ok(asked) => setup.first_run.ask_to_restore(asked),
+        Err(invalid) => return render_form(&FormState { error: Some(FormError::Field(invalid)), ..form }),
+    }
+    Ok(redirect(&web::address::with_query(PATH, [("key", key)])))
+}

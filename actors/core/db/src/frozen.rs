@@ -1,0 +1,135 @@
+//! Reads the pages of a live SQLite database as of one moment, without writing a copy of it.
+//!
+//! Once the whole write-ahead log has been moved into the file, the file is the database. A reader that began then
+//! keeps SQLite from changing the file, so writers go on in the log until that reader ends.
+
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::io;
+use std::os::unix::fs::{FileExt, MetadataExt};
+use std::path::Path;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use sea_orm::{ConnectOptions, DatabaseConnection, DatabaseTransaction, DbErr, FromQueryResult};
+
+use crate::QueryExt;
+use crate::database::{begin_deferred, connect};
+
+/// A long report keeps the log from being moved, so this waits for about five minutes in all.
+const ATTEMPTS_MAX: u32 = 1_000;
+const ATTEMPT_PAUSE: Duration = Duration::from_millis(300);
+/// In the file's header these two bytes are 2 for a database with a log, and 1 for one without.
+const JOURNAL_BYTES: std::ops::Range<usize> = 18..20;
+
+/// Closing any descriptor of a file drops all locks that the process has on it, SQLite's too. So these stay open for as
+/// long as their files exist. The keys are devices and inodes.
+static OPEN_FILES: Mutex<BTreeMap<(u64, u64), Arc<File>>> = Mutex::new(BTreeMap::new());
+
+/// The log of the database grows until this is [released](FrozenDatabase::release) or dropped.
+pub struct FrozenDatabase {
+    pool: DatabaseConnection,
+    reader: DatabaseTransaction,
+    pages: FrozenPages,
+}
+
+/// Its contents are right only while its [`FrozenDatabase`] lives.
+#[derive(Clone)]
+pub struct FrozenPages {
+    file: Arc<File>,
+    bytes: u64,
+}
+
+#[derive(FromQueryResult)]
+struct CheckpointResult {
+    busy: i64,
+    log: i64,
+    checkpointed: i64,
+}
+
+impl FrozenDatabase {
+    /// Other writers wait for a few milliseconds. It fails if the database is damaged.
+    pub async fn open(path: &Path) -> Result<FrozenDatabase, DbErr> {
+        let file = lasting_descriptor(path).map_err(|error| DbErr::Custom(error.to_string()))?;
+        let mut options = ConnectOptions::new("sqlite://file?mode=rw");
+        let filename = path.to_owned();
+        options.map_sqlx_sqlite_opts(move |sqlite| sqlite.filename(&filename));
+        options.max_connections(3).sqlx_logging(false).acquire_timeout(Duration::from_secs(10));
+        let pool = connect(options).await?;
+
+        for _ in 0..ATTEMPTS_MAX {
+            if let Some(reader) = try_to_freeze(&pool).await? {
+                let size = "SELECT page_count * page_size FROM pragma_page_count(), pragma_page_size()";
+                let bytes = crate::sql(size, []).fetch_value::<i64>(&reader).await?.unwrap_or(0).unsigned_abs();
+                let findings = crate::sql("PRAGMA quick_check(1)", []).fetch_column::<String>(&reader).await?;
+                if findings != ["ok"] {
+                    return Err(DbErr::Custom(format!("the database is damaged: {}", findings.join("; "))));
+                }
+                return Ok(FrozenDatabase { pool, reader, pages: FrozenPages { file, bytes } });
+            }
+            tokio::time::sleep(ATTEMPT_PAUSE).await;
+        }
+        Err(DbErr::Custom("a report or an export has kept the database busy for five minutes".to_owned()))
+    }
+
+    pub fn pages(&self) -> FrozenPages {
+        self.pages.clone()
+    }
+
+    pub async fn release(self) -> Result<(), DbErr> {
+        self.reader.rollback().await?;
+        self.pool.close().await
+    }
+}
+
+impl FrozenPages {
+    pub fn bytes(&self) -> u64 {
+        self.bytes
+    }
+
+    /// Fills `buffer` from `offset` on. The pages make a database that needs no log. It blocks.
+    pub fn read_at(&self, buffer: &mut [u8], offset: u64) -> io::Result<()> {
+        self.file.read_exact_at(buffer, offset)?;
+        if offset == 0
+            && let Some(journal) = buffer.get_mut(JOURNAL_BYTES)
+        {
+            journal.fill(1);
+        }
+        Ok(())
+    }
+}
+
+/// Returns a reader that sees just what the file has, unless an older reader is in the way.
+async fn try_to_freeze(pool: &DatabaseConnection) -> Result<Option<DatabaseTransaction>, DbErr> {
+    // Most of the log is moved before the writers are stopped.
+    move_log(pool).await?;
+    let write_lock = crate::database::begin(pool).await?;
+    let reader = begin_deferred(pool).await?;
+    crate::sql("SELECT count(*) FROM sqlite_schema", []).fetch_value::<i64>(&reader).await?;
+    let is_moved = move_log(pool).await?;
+    write_lock.rollback().await?;
+    if is_moved {
+        return Ok(Some(reader));
+    }
+    reader.rollback().await?;
+    Ok(None)
+}
+
+/// Returns whether all of the log is in the file now.
+async fn move_log(pool: &DatabaseConnection) -> Result<bool, DbErr> {
+    let result = crate::sql("PRAGMA wal_checkpoint(PASSIVE)", []).fetch_row::<CheckpointResult>(pool).await?;
+    Ok(result.is_some_and(|result| result.busy == 0 && result.log == result.checkpointed))
+}
+
+fn lasting_descriptor(path: &Path) -> io::Result<Arc<File>> {
+    let mut open_files = OPEN_FILES.lock().unwrap_or_else(PoisonError::into_inner);
+    open_files.retain(|_, file| file.metadata().is_ok_and(|metadata| metadata.nlink() > 0));
+    let metadata = path.metadata()?;
+    let identity = (metadata.dev(), metadata.ino());
+    if let Some(file) = open_files.get(&identity) {
+        return Ok(file.clone());
+    }
+    let file = Arc::new(File::open(path)?);
+    open_files.insert(identity, file.clone());
+    Ok(file)
+}

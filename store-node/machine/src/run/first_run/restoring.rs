@@ -1,0 +1,42 @@
+//! Fetches the backup that the owner names on the first page, and leaves it for the next start.
+
+use std::path::Path;
+use std::time::Duration;
+
+use backups::repository::{RepositoryError, S3Bucket};
+use backups::unpacked::{UnpackedBackup, end_of_minute_ms, place_of};
+use business::setup::{FirstRun, RestoreFailure, RestoreRequest};
+
+use crate::settings::FETCHED_BACKUP;
+
+/// The page asks every two seconds, and must learn that the backup is whole before the process stops.
+const LAST_PAGE_WAIT: Duration = Duration::from_secs(4);
+
+/// Returns once [`FETCHED_BACKUP`] has a whole backup.
+pub(super) async fn wait_for_backup(first_run: &FirstRun) {
+    first_run.wait_for_restore(async |asked| fetch(asked).await.map_err(explain)).await;
+    tokio::time::sleep(LAST_PAGE_WAIT).await;
+}
+
+async fn fetch(asked: RestoreRequest) -> Result<i64, RepositoryError> {
+    let RestoreRequest { place, access_key, secret_key, region, recovery_key, until } = asked;
+    let place = place_of(S3Bucket { address: place, region, access_key, secret_key });
+    let until_ms = until.map_or(i64::MAX, end_of_minute_ms);
+    let unpacked = UnpackedBackup::fetch(&place, recovery_key.parse()?, until_ms, Path::new(".")).await?;
+    if !unpacked.has_settings() {
+        let why = "its machine had settings of its own: put them in place, and use the command `restore`";
+        return Err(anyhow::anyhow!(why).into());
+    }
+    std::fs::rename(unpacked.folder(), FETCHED_BACKUP).map_err(anyhow::Error::new)?;
+    Ok(unpacked.at_ms())
+}
+
+fn explain(error: RepositoryError) -> RestoreFailure {
+    match error {
+        RepositoryError::MistypedKey => RestoreFailure::MistypedKey,
+        RepositoryError::OtherKey => RestoreFailure::OtherKey,
+        RepositoryError::NoBackups => RestoreFailure::NoBackups,
+        RepositoryError::Damaged(file) => RestoreFailure::Damaged(file),
+        RepositoryError::Other(error) => RestoreFailure::Unreadable(format!("{error:#}")),
+    }
+}

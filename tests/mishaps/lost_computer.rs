@@ -1,0 +1,159 @@
+//! Encrypted backups leave the computer, and a new one sells again from them.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use reqwest::{Method, StatusCode};
+use sandbox::program::{Program, free_port, output_of};
+use sandbox::visitor::Visitor;
+use sandbox::{in_system, until};
+use serde_json::json;
+
+use super::computer::{ShopComputer, between, shows};
+
+/// It is a well-formed key of nobody's backups.
+fn other_key() -> String {
+    let made = output_of(&mut Command::new("age-keygen")).unwrap();
+    made.lines().last().unwrap().to_owned()
+}
+
+/// Returns the bytes that the backup has written.
+async fn back_up(owner: &Visitor) -> u64 {
+    assert_eq!(owner.send_json(Method::POST, "/api/v1/backups", &json!({})).await["is_made"], true);
+    owner.json("/api/v1/backups").await["backups"][0]["bytes"].as_u64().unwrap()
+}
+
+fn files_in(folder: &Path) -> Vec<PathBuf> {
+    let mut files = Vec::from_iter(fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()));
+    files.sort();
+    files
+}
+
+#[test]
+#[ignore = "needs moto"]
+fn a_new_computer_sells_again_from_a_bucket_by_pages_alone() {
+    in_system(async {
+        let scratch = tempfile::tempdir().unwrap();
+        let port = free_port();
+        let server = PathBuf::from(std::env::var("MOTO_SERVER").expect("MOTO_SERVER names the program"));
+        let mut s3 = Program::begin(&server, &["-H", "127.0.0.1", "-p", &port.to_string()], scratch.path().join("s3.log"));
+        s3.listens(port).await;
+        let bucket = format!("http://127.0.0.1:{port}/corner");
+        let address = format!("{bucket}/shop");
+
+        let mut old = ShopComputer::set_up("store").await;
+        let first = old.sell(1).await;
+        let owner = old.owner().await;
+        assert!(owner.page("/setup").await.contains("/backups/place"));
+        shows(&owner, "/inbox", "Backups stay on this computer").await;
+        let place = [("do", "bucket"), ("address", address.as_str()), ("access_key", "key"), ("secret_key", "secret")];
+        assert!(owner.post("/backups/place", &place).await.unwrap_err().contains("the bucket does not exist"));
+        assert!(harness::http_client().put(&bucket).send().await.unwrap().status().is_success());
+        owner.submit("/backups/place", &place).await;
+        shows(&owner, "/inbox", "The recovery key is not printed yet").await;
+        let printed = between(&owner.page("/backups/key").await, "class=\"recovery-key\">", "<").to_owned();
+        owner.submit("/backups/key", &[("do", "kept")]).await;
+        assert!(!owner.page("/inbox").await.contains("/backups/"));
+        let second = old.sell(2).await;
+        back_up(&owner).await;
+        drop(old);
+
+        let mut new = ShopComputer::new();
+        let link_key = new.link_key().await;
+        assert!(new.open_page(&format!("/start?key={link_key}")).await.unwrap().contains("Restore a backup"));
+        let mistyped = format!("{}Q", &printed[..printed.len() - 2]);
+        for (recovery_key, answer) in [
+            (mistyped, "is mistyped"),
+            (other_key(), "another recovery key"),
+            (printed.to_lowercase(), "is whole, and OpenStore is starting"),
+        ] {
+            let form = [
+                ("key", link_key.as_str()),
+                ("place", &address),
+                ("access_key", "key"),
+                ("secret_key", "secret"),
+                ("recovery_key", &recovery_key),
+            ];
+            assert!(!new.path("backup-to-restore").exists() && !new.path("unpacked-backup.new").exists());
+            assert_eq!(new.post_openly("/start/restore", &form).await, StatusCode::SEE_OTHER);
+            let page = format!("/start/restore?key={link_key}");
+            until(answer, async || new.open_page(&page).await.filter(|page| page.contains(answer))).await;
+        }
+
+        new.terminal().shows(" SALE ").await;
+        assert_eq!([new.receipt(1).await, new.receipt(2).await], [first, second]);
+        new.sell(3).await;
+        let owner = new.owner().await;
+        back_up(&owner).await;
+        assert_eq!(owner.json("/api/v1/backups").await["backups"].as_array().unwrap().len(), 3);
+    });
+}
+
+#[test]
+#[ignore = "needs age"]
+fn a_disk_gets_only_changes_and_a_missing_disk_or_a_damaged_piece_is_noticed() {
+    in_system(async {
+        let scratch = tempfile::tempdir().unwrap();
+        let disk = scratch.path().join("disk");
+        let place = disk.to_str().unwrap();
+        fs::create_dir(&disk).unwrap();
+        let mut shop = ShopComputer::set_up("store").await;
+        let first = shop.sell(1).await;
+        let owner = shop.owner().await;
+        let chosen = owner.send_json(Method::PUT, "/api/v1/backups/place", &json!({ "folder": place })).await;
+        let key = chosen["recovery_key"].as_str().unwrap();
+        let whole_bytes = back_up(&owner).await;
+        let idle_bytes = back_up(&owner).await;
+        assert!(idle_bytes * 4 < whole_bytes, "{idle_bytes} of {whole_bytes}");
+        owner.submit("/backups", &[("do", "rehearse")]).await;
+
+        let repository = files_in(&disk).pop().unwrap();
+        let packs = files_in(&repository.join("packs"));
+        for file in packs.iter().chain(&files_in(&repository.join("snapshots"))) {
+            let mut age = Command::new("age");
+            age.args(["--decrypt", "--output", "/dev/null", "--identity"]).arg(shop.path("data/hq/recovery-key.txt"));
+            output_of(age.arg(file)).unwrap();
+        }
+
+        let unplugged = scratch.path().join("unplugged");
+        fs::rename(&disk, &unplugged).unwrap();
+        fs::create_dir(&disk).unwrap();
+        assert!(owner.post("/backups", &[("do", "back_up")]).await.unwrap_err().contains("disk is not connected"));
+        shows(&owner, "/api/v1/alarms", "backup_failed").await;
+        fs::remove_dir(&disk).expect("nothing was written into the bare folder");
+        fs::rename(&unplugged, &disk).unwrap();
+
+        let largest = packs.iter().max_by_key(|pack| pack.metadata().unwrap().len()).unwrap();
+        let mut bytes = fs::read(largest).unwrap();
+        let middle = bytes.len() / 2;
+        bytes[middle] ^= 1;
+        fs::write(largest, bytes).unwrap();
+        let refusal = shop.command(&["backup", "verify", place, "--recovery-key", key]).unwrap_err().message;
+        assert!(refusal.contains("is missing or damaged"), "{refusal}");
+        assert!(owner.post("/backups", &[("do", "rehearse")]).await.unwrap_err().contains("is missing or damaged"));
+        back_up(&owner).await;
+
+        shop.stop();
+        let before = files_in(&shop.path("data"));
+        let refusal = shop.command(&["restore", place, "--recovery-key", &other_key()]).unwrap_err().message;
+        assert!(refusal.contains("another recovery key"), "{refusal}");
+        assert_eq!(files_in(&shop.path("data")), before);
+        fs::write(shop.path("data/hq/hq.sqlite"), "damaged").unwrap();
+        shop.command(&["restore", place]).unwrap();
+        shop.start(None);
+        assert_eq!(shop.receipt(1).await, first);
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_only_owner_gets_a_new_password_from_the_shops_own_program() {
+    in_system(async {
+        let shop = ShopComputer::set_up("store").await;
+        assert!(shop.open_page("/sign-in").await.unwrap().contains("store-node user add"));
+        let said = shop.command(&["user", "add", "admin"]).unwrap();
+        let password = between(&said, "as hq_admin with the password ", "\n");
+        Visitor::sign_in(&shop.at, "admin", password).await.unwrap().page("/users").await;
+    });
+}
