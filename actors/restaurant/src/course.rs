@@ -2,7 +2,7 @@
 
 use messages::v1::kitchen::OrderKind;
 use serde::{Deserialize, Serialize};
-use web::texts::Localizer;
+use web::texts::Language;
 
 use crate::order::{Order, OrderLine};
 use crate::portion::KitchenItem;
@@ -46,15 +46,9 @@ impl OrderLine {
         unsent_parts.map(|part| self.course_of(part)).min()
     }
 
-    /// Returns the course under which a waiter sees it. A set menu moves on as its courses are fired.
-    pub fn shown_course(&self) -> u8 {
-        let last_course = || self.portion.cooked.iter().map(|part| self.course_of(part)).max();
-        self.next_course().or_else(last_course).unwrap_or(self.course)
-    }
-
-    /// Lists its modifiers for a waiter. The parts of a set menu that still wait say so. `l10n` must come from
-    /// [`crate::localizer`].
-    pub fn shown_modifiers(&self, l10n: &Localizer) -> Vec<String> {
+    /// Lists its modifiers for a waiter. The parts of a set menu that still wait say so.
+    pub fn shown_modifiers(&self, language: Language) -> Vec<String> {
+        let l10n = crate::localizer(language);
         let is_waiting = |name: &String| {
             self.portion.cooked.iter().any(|part| part.name == *name && !self.sent_up_to.includes(part.course))
         };
@@ -89,6 +83,13 @@ impl Order {
     pub fn holds(&self, line: &OrderLine) -> bool {
         let due = self.due_courses();
         line.next_course().is_some_and(|course| !due.is_all() && (course > due.0 || line.is_held))
+    }
+
+    /// Returns the course that a line's sign is about. A set menu moves on as its courses are fired.
+    pub fn shown_course(&self, line: &OrderLine) -> u8 {
+        let due = line.next_course().filter(|_| line.sent < line.count || !self.holds(line));
+        let last_fired = || line.sent_parts().map(|part| line.course_of(part)).max();
+        due.or_else(last_fired).unwrap_or(line.course)
     }
 
     /// Returns the next course that waits to be fired.

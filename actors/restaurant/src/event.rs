@@ -211,6 +211,9 @@ pub struct LineLabel {
     /// A till that is alone lists the parts that it has ordered, because others may have changed the line.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub ordered: Vec<KitchenItem>,
+    /// Its tickets for those parts have named this seat.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ordered_seat: Option<u8>,
 }
 
 impl LineLabel {
@@ -220,6 +223,7 @@ impl LineLabel {
             name: line.portion.full_name(),
             is_sent: line.sent >= line.count,
             ordered: Vec::new(),
+            ordered_seat: None,
         }
     }
 

@@ -216,6 +216,7 @@ impl DecisionDraft<'_> {
                 let mut about = LineLabel::of(&order.head, line);
                 if self.context.sequence.is_none() && news.count > 0 {
                     about.ordered.extend(news.parts.iter().copied().cloned());
+                    about.ordered_seat = Some(line.seat);
                 }
                 line_events.push(news.event(line, ids, about));
             }

@@ -5,6 +5,7 @@ use devices::printer::rows::wrap;
 use domain::money::Money;
 use tui::model::{self, DialogRow, LightModel, Pane, PaneRow, Prompt, Tone, ViewModel};
 use web::components::dotted;
+use web::texts::Language;
 use web::texts::Localizer;
 
 use super::dialogs::{ChoiceList, WaiterDialog};
@@ -94,10 +95,10 @@ fn heading(left: String, right: String) -> PaneRow {
 }
 
 /// Returns `None` if the portion has neither modifiers nor a note.
-fn details_row(line: &OrderLine, l10n: &Localizer) -> Option<PaneRow> {
+fn details_row(line: &OrderLine, language: Language) -> Option<PaneRow> {
     let portion = &line.portion;
     let note = (!portion.note.is_empty()).then(|| format!("! {}", portion.note));
-    let details = line.shown_modifiers(l10n).into_iter().chain(note).collect::<Vec<_>>().join(", ");
+    let details = line.shown_modifiers(language).into_iter().chain(note).collect::<Vec<_>>().join(", ");
     (!details.is_empty()).then(|| row(format!("    {details}"), String::new()))
 }
 
@@ -287,7 +288,7 @@ impl WaiterScreen {
             }
             for lines in check.rows() {
                 rows.push(PaneRow { is_selected: selected == Some(index), ..self.line_row(view, order, &lines) });
-                rows.extend(details_row(lines.line(), &self.localizer()));
+                rows.extend(details_row(lines.line(), self.language));
                 rows.extend(allergy_row(&lines.line().portion));
                 index += 1;
             }
@@ -308,8 +309,8 @@ impl WaiterScreen {
         if line.seat > 0 {
             right.push(l10n.tr_with("short-seat", [("number", line.seat.into())]));
         }
-        if line.shown_course() > 1 {
-            right.push(l10n.tr_with("short-course", [("number", line.shown_course().into())]));
+        if order.shown_course(line) > 1 {
+            right.push(l10n.tr_with("short-course", [("number", order.shown_course(line).into())]));
         }
         right.push(format!("{:>8}", self.money(lines.regular())));
         PaneRow { tone: status_tone(status), ..row(left, right.join(" ")) }

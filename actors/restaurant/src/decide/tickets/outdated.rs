@@ -13,6 +13,7 @@ use crate::portion::{KitchenItem, without};
 struct LateOrder<'a> {
     pick: LinePick,
     parts: &'a [KitchenItem],
+    seat: Option<u8>,
     tickets: &'a [KitchenTicketId],
 }
 
@@ -21,17 +22,43 @@ impl DecisionDraft<'_> {
     pub(in crate::decide) fn correct_outdated(&mut self, before: &Floor, late: &OrderFact) {
         for event in &late.events {
             let ordered = match event {
-                OrderEvent::Told { line, by, tickets, about, .. } => {
-                    LateOrder { pick: (*line, by.unsigned_abs()), parts: &about.ordered, tickets }
-                }
+                OrderEvent::Told { line, by, tickets, about, .. } => LateOrder {
+                    pick: (*line, by.unsigned_abs()),
+                    parts: &about.ordered,
+                    seat: about.ordered_seat,
+                    tickets,
+                },
                 OrderEvent::CoursesTold { pick, tickets, about, .. } => {
-                    LateOrder { pick: *pick, parts: &about.ordered, tickets }
+                    LateOrder { pick: *pick, parts: &about.ordered, seat: about.ordered_seat, tickets }
                 }
                 _ => continue,
             };
             for pick in self.floor.trace(&[ordered.pick], |_| true) {
+                self.correct_seat(&LateOrder { pick, ..ordered });
                 self.correct_line(before, &LateOrder { pick, ..ordered });
             }
+        }
+    }
+
+    /// Names the present seat of the parts that are still wanted. A shared portion has none of its own.
+    fn correct_seat(&mut self, ordered: &LateOrder<'_>) {
+        let (id, count) = ordered.pick;
+        let Some(FoundLine { order, line, .. }) = self.floor.line(id) else { return };
+        if line.share.is_some() || ordered.seat.is_none_or(|seat| seat == line.seat) {
+            return;
+        }
+
+        let purpose = format!("outdated seat {}", self.fact.events.len());
+        let mut tickets = Vec::new();
+        for part in ordered.parts.iter().filter(|part| line.portion.cooked.contains(part)) {
+            let ticket = self.ticket_for_station(&mut tickets, order, &part.station, &purpose);
+            add_item(&mut ticket.items, ticket_item(part, line, count.cast_signed()));
+            ticket.amends.extend(ordered.tickets);
+        }
+        let kind = NoticeKind::Reseated(line.seat);
+        for mut ticket in tickets {
+            ticket.notice = Some(TicketNotice { kind, items: std::mem::take(&mut ticket.items), from_order: None });
+            self.push(OrderEvent::Ticketed(Box::new(ticket)));
         }
     }
 

@@ -178,6 +178,9 @@ fn dishes(fact: &OrderFact) -> String {
     for ticket in tickets(fact) {
         let mark = if ticket.is_repeat { "REPEAT " } else { "" };
         rows.extend(ticket.items.iter().map(|item| format!("{mark}{} {}", item.count, item.name)));
+        if let Some(TicketNotice { kind: NoticeKind::Reseated(seat), items, .. }) = &ticket.notice {
+            rows.extend(items.iter().map(|item| format!("{} {} for seat {seat}", item.count, item.name)));
+        }
     }
     rows.join(", ")
 }
@@ -430,6 +433,16 @@ fn a_dish_that_a_lone_till_has_sent_in_its_old_form_is_changed_in_the_kitchen() 
 }
 
 #[test]
+fn the_kitchen_learns_the_new_seat_of_a_dish_that_a_lone_till_has_fired() {
+    let mut diner = Diner::default();
+    let order = diner.set_menus(2);
+    let late = Diner { alone: Some(TillId(2)), ..diner.clone() }.run(OrderCommand::Fire { order });
+    let picks = diner.picks(order, 1);
+    diner.run(OrderCommand::Change { picks, choice: None, seat: 2, course: 1 });
+    assert_eq!(diner.take_late(&late), "1 Steak for seat 2");
+}
+
+#[test]
 fn a_lone_till_marks_only_the_lines_that_others_know() {
     let mut diner = Diner { alone: Some(TillId(2)), ..Diner::default() };
     let order = diner.open();
@@ -460,5 +473,6 @@ fn a_waiter_sees_when_a_course_of_a_set_menu_is_ready_and_which_parts_wait() {
     assert_eq!(light(TicketState::Confirmed, TicketState::Ready), KitchenStatus::Ready);
     assert_eq!(light(TicketState::Ready, TicketState::Shown), KitchenStatus::Has);
     assert_eq!(light(TicketState::Failed, TicketState::Ready), KitchenStatus::Lacks);
-    assert_eq!(line.shown_modifiers(&crate::localizer(Language::En)), ["Soup", "Steak", "Cake – held"]);
+    assert_eq!(line.shown_modifiers(Language::En), ["Soup", "Steak", "Cake – held"]);
+    assert_eq!((order.shown_course(line), order.held()), (2, Some(3)));
 }

@@ -88,7 +88,7 @@ impl WaiterPages<'_> {
             seat: line.seat,
             name: row_name(row),
             details: dotted(
-                [line.shown_modifiers(&self.screen.localizer()).join(", "), line.portion.note.clone()]
+                [line.shown_modifiers(self.screen.language).join(", "), line.portion.note.clone()]
                     .into_iter()
                     .chain(check_name),
             ),
@@ -110,7 +110,11 @@ impl WaiterPages<'_> {
         let mut courses: BTreeMap<u8, Vec<CheckLine>> = BTreeMap::new();
         for (index, (check, row)) in rows(order).iter().enumerate() {
             let line = self.check_line(order, check, row, self.screen.row == Some(index));
-            courses.entry(row.line().shown_course()).or_default().push(line);
+            courses.entry(order.shown_course(row.line())).or_default().push(line);
+        }
+        // A course that has only parts of set menus still needs its button.
+        if let Some(held) = order.held() {
+            courses.entry(held).or_default();
         }
         let fire = |course| labelled(self.tr_with("tap-fire", course), OrderTap::Fire).icon("fire").class("btn");
         let shown = |(course, lines)| ShownCourse {
