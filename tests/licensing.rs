@@ -330,7 +330,10 @@ fn a_head_office_restored_from_yesterday_gives_no_seat_twice_and_stops_no_till()
         let root = chain.folder.path().to_owned();
         let machine =
             |name: &str| BackupMachine::head_office(root.join(name), Location::File(root.join(name).join("hq.sqlite")));
-        BackupArgs { to: root.join("backup"), backup: None, pg_dump: false }.run(|| Ok(machine("hq"))).await.unwrap();
+        BackupArgs { to: root.join("backup"), backup: None, pg_dump: false, encrypted: Default::default() }
+            .run(|| Ok(machine("hq")))
+            .await
+            .unwrap();
         chain.pass(TimeDelta::days(1));
         chain.install(terms(2, 5)).await;
         rush(&far, 4).await;

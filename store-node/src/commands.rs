@@ -54,7 +54,8 @@ pub(crate) enum MachineCommand {
         #[arg(long, default_value = "127.0.0.1:7700")]
         listen: String,
     },
-    /// Make this empty folder a store or a till with a code from the head office, and run it.
+    /// Make this empty folder a store or a till with a code from the head office, and run it. In its own folder a machine
+    /// joins again and keeps its data.
     Join(join::JoinArgs),
     /// Give this machine a key, using the token that the node above has printed for it.
     Enrol(enrol::EnrolArgs),

@@ -10,8 +10,14 @@ use super::computer::{ShopComputer, between, shows};
 
 /// Issues a card of 50.00 that lasts 20 days, and returns the address of its balance.
 async fn issue_gift_card(owner: &Visitor) -> String {
-    let batch =
-        [("do", "issue"), ("label", "Xmas"), ("prefix", "2777"), ("count", "1"), ("value", "50.00"), ("valid_days", "20")];
+    let batch = [
+        ("do", "issue"),
+        ("label", "Xmas"),
+        ("prefix", "2777"),
+        ("count", "1"),
+        ("value", "50.00"),
+        ("valid_days", "20"),
+    ];
     owner.submit("/accounts/gift", &batch).await;
     let numbers = owner.page("/accounts/gift/numbers?q=Xmas&format=csv").await;
     let card = numbers.split(|sign: char| !sign.is_ascii_digit()).find(|digits| digits.starts_with("2777")).unwrap();
@@ -56,19 +62,24 @@ fn after_a_month_away_one_confirmation_lets_cards_expire_and_a_token_says_why_it
         let mut shop = ShopComputer::set_up("store").await;
         let owner = shop.owner().await;
         let balance = issue_gift_card(&owner).await;
-        let issued = owner.submit("/users/tokens", &[("do", "issue"), ("name", "BI"), ("role", "shop"), ("days", "30")]).await;
+        let issued =
+            owner.submit("/users/tokens", &[("do", "issue"), ("name", "BI"), ("role", "shop"), ("days", "30")]).await;
         let token = &issued[issued.find("os_").unwrap()..][..67];
 
         shop.start(Some("+31d"));
         let owner = shop.owner().await;
         shows(&owner, "/inbox", "Check the time").await;
         shows(&owner, "/inbox", "An API token runs out or has expired").await;
-        let refused = harness::http_client().get(format!("{}/api/v1/items", shop.at)).bearer_auth(token).send().await.unwrap();
+        let refused =
+            harness::http_client().get(format!("{}/api/v1/items", shop.at)).bearer_auth(token).send().await.unwrap();
         assert_eq!(refused.status(), 401);
         assert!(refused.text().await.unwrap().contains("This token expired on"));
 
         let other_time = json!({ "at_ms": (Utc::now() + TimeDelta::days(30)).timestamp_millis() });
-        assert_eq!(owner.send_json(Method::POST, "/api/v1/clock", &other_time).await["in_doubt"].as_array().unwrap().len(), 1);
+        assert_eq!(
+            owner.send_json(Method::POST, "/api/v1/clock", &other_time).await["in_doubt"].as_array().unwrap().len(),
+            1
+        );
         assert_eq!(owner.json(&balance).await["balance"], "50.00");
 
         let page = owner.page("/clock").await;

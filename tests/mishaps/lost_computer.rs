@@ -37,7 +37,8 @@ fn a_new_computer_sells_again_from_a_bucket_by_pages_alone() {
         let scratch = tempfile::tempdir().unwrap();
         let port = free_port();
         let server = PathBuf::from(std::env::var("MOTO_SERVER").expect("MOTO_SERVER names the program"));
-        let mut s3 = Program::begin(&server, &["-H", "127.0.0.1", "-p", &port.to_string()], scratch.path().join("s3.log"));
+        let mut s3 =
+            Program::begin(&server, &["-H", "127.0.0.1", "-p", &port.to_string()], scratch.path().join("s3.log"));
         s3.listens(port).await;
         let bucket = format!("http://127.0.0.1:{port}/corner");
         let address = format!("{bucket}/shop");

@@ -307,7 +307,11 @@ fn nobody_blocks_a_thread_to_wait() {
 
 #[test]
 fn business_time_comes_from_the_clock() {
-    const OWNERS: &[&str] = &["actors/core/runtime/src/clock.rs", "actors/core/runtime/src/slot.rs"];
+    const OWNERS: &[&str] = &[
+        "actors/core/runtime/src/clock.rs",
+        "actors/core/runtime/src/clock/guard.rs",
+        "actors/core/runtime/src/slot.rs",
+    ];
     const SHELLS: &[&str] = &["actors/till/", "actors/dataserver/", "actors/backoffice/", "actors/core/runtime/"];
     none(lines(
         |source| SHELLS.iter().any(|start| source.path.starts_with(start)) && !OWNERS.contains(&source.path.as_str()),

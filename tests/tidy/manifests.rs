@@ -85,7 +85,7 @@ fn allowed(name: &str) -> Option<Vec<&'static str>> {
         "trade" => vec!["domain", "messages", "link", "migrations", "db"],
         "receipt_index" => vec!["domain", "messages", "runtime", "db", "trade"],
         "web" => vec!["domain", "messages", "runtime", "sheets"],
-        "imports" => vec!["domain", "messages", "sheets", "web", "migrations", "db"],
+        "imports" => vec!["domain", "messages", "runtime", "sheets", "web", "migrations", "db"],
         "program" => vec!["messages", "runtime", "link", "sheets", "web", "migrations", "db", "trade"],
         "tests" | "sandbox" => return None,
         "hq-node" => kits_and(&["devices", FEATURE]),

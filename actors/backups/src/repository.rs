@@ -22,7 +22,7 @@ pub use self::key::RecoveryKey;
 pub(crate) use self::packer::KnownPieces;
 pub use self::s3::S3Bucket;
 pub use self::storage::BackupPlace;
-use self::storage::{Storage, StoredObject};
+use self::storage::{BackupStorage, StoredObject};
 use crate::manifest::BackupLabel;
 
 /// Begins the name of a repository's folder.
@@ -54,7 +54,7 @@ pub enum RepositoryError {
 /// The backups of one machine in one place.
 #[derive(Clone)]
 pub(crate) struct Repository {
-    storage: Storage,
+    storage: BackupStorage,
     key: RecoveryKey,
 }
 
@@ -150,7 +150,7 @@ impl NamedBackup {
 
 impl Repository {
     pub(crate) fn new(place: &BackupPlace, key: RecoveryKey) -> anyhow::Result<Repository> {
-        Ok(Repository { storage: Storage::new(place, &format!("{FOLDER_PREFIX}{}", key.id()))?, key })
+        Ok(Repository { storage: BackupStorage::new(place, &format!("{FOLDER_PREFIX}{}", key.id()))?, key })
     }
 
     /// Whether this folder has the backups of any machine.

@@ -90,7 +90,7 @@ impl PendingFaults {
                 let key = (node.name.clone(), fault.kind);
                 let progress = progress_of(fault);
                 let since_ms = match previous.remove(&key) {
-                    Some(pending) if pending.progress == progress => pending.since_ms,
+                    Some(pending) if pending.progress == progress => pending.since_ms.min(now_ms),
                     _ => now_ms,
                 };
                 self.by_node_and_kind.insert(key, PendingFault { since_ms, progress });

@@ -79,10 +79,9 @@ impl ReportOrigin {
         };
 
         for ReceivedReport { report, at_ms } in reports {
-            let is_known = sent
-                .reports
-                .get(&report.node)
-                .is_some_and(|known| known.report == *report && at_ms - known.at_ms < HEARTBEAT.as_millis() as i64);
+            let is_known = sent.reports.get(&report.node).is_some_and(|known| {
+                known.report == *report && (at_ms - known.at_ms).abs() < HEARTBEAT.as_millis() as i64
+            });
             if !is_known {
                 call.reports.push((NodeReport::clone(&report), now_ms() - at_ms));
                 sent.reports.insert(report.node.clone(), SentReport { report: NodeReport::clone(&report), at_ms });

@@ -82,11 +82,15 @@ impl Fleet {
         self.reports.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Keeps a report unless a newer one is known.
+    /// Keeps a report unless a newer one is known. One from the future was dated by a clock that has been put right.
     pub fn receive_report(&self, report: NodeReport, at_ms: i64) {
+        let future_ms = now_ms() + CLOCKS_DIFFER_MINUTES_MAX * 60_000;
+        if at_ms > future_ms {
+            return;
+        }
         let mut reports = self.latest_reports();
         let is_accepted = match reports.get(&report.node) {
-            Some(known) => known.at_ms <= at_ms,
+            Some(known) => known.at_ms <= at_ms || known.at_ms > future_ms,
             None => reports.len() < NODES_MAX,
         };
         if is_accepted {

@@ -198,7 +198,7 @@ impl AlarmWatcher {
         let reports = fleet.latest_reports().clone();
         let newer: Vec<_> = reports
             .iter()
-            .filter(|(node, latest)| state.stored.get(*node).is_none_or(|ms| *ms < latest.at_ms))
+            .filter(|(node, latest)| state.stored.get(*node).is_none_or(|ms| *ms != latest.at_ms))
             .collect();
         let values: Vec<Value> = newer
             .iter()

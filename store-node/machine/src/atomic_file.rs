@@ -9,8 +9,8 @@ pub(crate) fn replace_file(file: &Path, content: &[u8]) -> io::Result<()> {
     replace_with_mode(file, content, 0o666)
 }
 
-/// Like [`replace_file`], for a file that only its owner may read.
-pub(crate) fn replace_private_file(file: &Path, content: &[u8]) -> io::Result<()> {
+/// Replaces a file that only its owner may read. After a power cut it has its old content or the new one.
+pub fn replace_private_file(file: &Path, content: &[u8]) -> io::Result<()> {
     replace_with_mode(file, content, 0o600)
 }
 

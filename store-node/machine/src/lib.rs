@@ -8,7 +8,7 @@
 //!
 //! Must never: decide a price, a tax or a right.
 
-mod atomic_file;
+pub mod atomic_file;
 pub mod catering;
 pub mod counter;
 pub mod features;

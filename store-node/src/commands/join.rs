@@ -1,4 +1,5 @@
-//! `store-node join`: an empty folder becomes a store's machine or a till, with a code from the head office's pages.
+//! `store-node join`: an empty folder becomes a store's machine or a till, with a code from the head office's pages. A
+//! machine that joins again in its own folder keeps its data.
 
 use std::fs::{self, OpenOptions};
 use std::io::{IsTerminal, Write};
@@ -95,16 +96,26 @@ impl JoinedMachine {
 
 pub(super) async fn run(JoinArgs { code, listen, release_key }: JoinArgs) -> anyhow::Result<()> {
     let code: JoinCode = code.join(" ").parse()?;
-    for name in [FILE_IN_FOLDER, DATA_FOLDER] {
-        anyhow::ensure!(
-            fs::symlink_metadata(name).is_err(),
-            "this folder already has \"{name}\". Start its machine with `store-node run`, or join in an empty folder"
-        );
-    }
+    let has_settings = fs::symlink_metadata(FILE_IN_FOLDER).is_ok();
+    anyhow::ensure!(
+        has_settings || fs::symlink_metadata(DATA_FOLDER).is_err(),
+        "this folder already has \"{DATA_FOLDER}\", but no {FILE_IN_FOLDER}. Join in an empty folder"
+    );
 
     let introduction = introduce(&code).await?;
     let Introduction { me, .. } = &introduction;
     let machine = JoinedMachine::of(me).with_context(|| format!("no machine can be the {} {:?}", me.role, me.name))?;
+    if has_settings {
+        anyhow::ensure!(
+            listen.is_none(),
+            "--listen is only for a new machine; this one listens where its settings say"
+        );
+        join_again(&machine, &code, &introduction).await?;
+        pin_release_key(release_key)?;
+        eprintln!("this machine has joined again as the {} \"{}\", and keeps its data", me.role, me.name);
+        return run::machine(settings::read(Path::new(FILE_IN_FOLDER))?, std::io::stdout().is_terminal()).await;
+    }
+
     let default_listen = if machine.till.is_none() { SERVER_LISTEN } else { "" };
     let listen = listen.unwrap_or_else(|| default_listen.to_owned());
 
@@ -115,9 +126,7 @@ pub(super) async fn run(JoinArgs { code, listen, release_key }: JoinArgs) -> any
     }
     let host = listen.parse().map_or(Ipv4Addr::UNSPECIFIED.into(), |address: SocketAddr| address.ip());
     let touch = first_run::touch_section(SocketAddr::new(host, first_run::TOUCH_PORT))?;
-    if let Some(key) = release_key {
-        fs::write(PINNED_KEYS_FILE, format!("{key}\n")).with_context(|| format!("cannot write {PINNED_KEYS_FILE}"))?;
-    }
+    pin_release_key(release_key)?;
     let file = OpenOptions::new().write(true).create_new(true).open(FILE_IN_FOLDER);
     let file = file.with_context(|| format!("cannot write {FILE_IN_FOLDER} in this folder"))?;
 
@@ -133,6 +142,44 @@ pub(super) async fn run(JoinArgs { code, listen, release_key }: JoinArgs) -> any
         me.role, me.name
     );
     run::machine(settings::read(Path::new(FILE_IN_FOLDER))?, std::io::stdout().is_terminal()).await
+}
+
+fn pin_release_key(key: Option<ReleaseKey>) -> anyhow::Result<()> {
+    let Some(key) = key else { return Ok(()) };
+    fs::write(PINNED_KEYS_FILE, format!("{key}\n")).with_context(|| format!("cannot write {PINNED_KEYS_FILE}"))
+}
+
+/// Gives the machine in this folder a new key, and the address in the code. Its server may have been replaced or moved.
+async fn join_again(machine: &JoinedMachine, code: &JoinCode, introduction: &Introduction) -> anyhow::Result<()> {
+    let Introduction { me, token } = introduction;
+    let own = settings::read(Path::new(FILE_IN_FOLDER))?;
+    let old_url = match machine.till {
+        Some(number) => own.own_till().filter(|till| till.number == number).and_then(|till| till.server.as_ref()),
+        None => own.own_server().and_then(|server| server.hq.as_ref()),
+    };
+    let old_url = old_url.filter(|_| own.store == machine.store).with_context(|| {
+        format!(
+            "this folder already has \"{FILE_IN_FOLDER}\" of another machine than the {} \"{}\". Start its machine with \
+             `store-node run`, or join in an empty folder",
+            me.role, me.name
+        )
+    })?;
+    let _claims = run::claims(&own).context("stop this machine before it joins again")?;
+
+    let url = code.server.url();
+    let text = fs::read_to_string(FILE_IN_FOLDER)?;
+    let moved = text.replace(&format!("\"{old_url}\""), &format!("\"{url}\""));
+    anyhow::ensure!(
+        *old_url == url || moved != text,
+        "put the address {url} in place of {old_url} in the settings first"
+    );
+
+    let folder = match machine.till {
+        Some(number) => nodes::till_folder(&own.data, &machine.store, number),
+        None => nodes::store_folder(&own.data, &machine.store),
+    };
+    enrol(&url, !code.server.is_encrypted, token, me, &folder.join(trust::FOLDER)).await?;
+    Ok(machine::atomic_file::replace_private_file(Path::new(FILE_IN_FOLDER), moved.as_bytes())?)
 }
 
 /// Writes the settings, and then enrols.

@@ -246,7 +246,7 @@ impl House {
     /// Moves the clock, and ends what has run out.
     pub async fn pass(&self, minutes: i64) {
         self.chain.clock().set(self.chain.clock().now() + TimeDelta::minutes(minutes));
-        self.venue(Venue::tick).await;
+        self.venue(|venue, now| venue.tick(runtime::clock::Clock::by_hand(now).trusted())).await;
     }
 
     pub async fn map(&self, session: SessionId) -> SeatMap {

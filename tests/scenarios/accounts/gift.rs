@@ -144,3 +144,19 @@ fn the_head_office_keeps_to_the_rules_of_gift_cards() {
         chain.hq().expect("hq").accounts().ask(Vec::new(), work).await.expect("all as expected");
     });
 }
+
+#[test]
+fn a_store_without_its_head_office_does_not_call_a_card_unknown() {
+    let link = |up| step(json!({"do": "link", "between": ["store", "hq"], "up": up}));
+    let begun = [rules(json!({}), json!({})), goods(1), redeem("100", refusal("unknown_card"))].concat();
+    check(
+        &[
+            begun,
+            link(false),
+            redeem("100", refusal("card_not_checked")).replace("\"paid\"", "\"again\""),
+            link(true),
+            CANCEL.into(),
+        ]
+        .concat(),
+    );
+}

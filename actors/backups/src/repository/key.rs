@@ -15,7 +15,10 @@ const GROUP_LETTERS: usize = 5;
 pub struct RecoveryKey(Identity);
 
 impl RecoveryKey {
-    #[expect(deprecated, reason = "a quantum computer would need the public half, and older `age` programs know no other kind")]
+    #[expect(
+        deprecated,
+        reason = "a quantum computer would need the public half, and older `age` programs know no other kind"
+    )]
     pub(crate) fn generate() -> RecoveryKey {
         RecoveryKey(Identity::generate())
     }

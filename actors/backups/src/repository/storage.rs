@@ -38,7 +38,7 @@ impl BackupPlace {
 
 /// The folder of one repository.
 #[derive(Clone)]
-pub(super) enum Storage {
+pub(super) enum BackupStorage {
     Folder(PathBuf),
     S3(Box<S3Folder>),
 }
@@ -49,36 +49,36 @@ pub(super) struct StoredObject {
     pub(super) bytes: u64,
 }
 
-impl Storage {
-    pub(super) fn new(place: &BackupPlace, folder: &str) -> anyhow::Result<Storage> {
+impl BackupStorage {
+    pub(super) fn new(place: &BackupPlace, folder: &str) -> anyhow::Result<BackupStorage> {
         Ok(match place {
-            BackupPlace::Folder(place) => Storage::Folder(place.join(folder)),
-            BackupPlace::S3(bucket) => Storage::S3(Box::new(S3Folder::new(bucket, folder)?)),
+            BackupPlace::Folder(place) => BackupStorage::Folder(place.join(folder)),
+            BackupPlace::S3(bucket) => BackupStorage::S3(Box::new(S3Folder::new(bucket, folder)?)),
         })
     }
 
     pub(super) fn address_of(&self, path: &str) -> PathBuf {
         match self {
-            Storage::Folder(folder) => folder.join(path),
-            Storage::S3(folder) => folder.place_address().into(),
+            BackupStorage::Folder(folder) => folder.join(path),
+            BackupStorage::S3(folder) => folder.place_address().into(),
         }
     }
 
     /// The file is whole or absent, also after a power cut.
     pub(super) async fn put(&self, path: &str, bytes: Vec<u8>) -> anyhow::Result<()> {
         match self {
-            Storage::Folder(folder) => {
+            BackupStorage::Folder(folder) => {
                 let folder = folder.clone();
                 let path = path.to_owned();
                 spawn_blocking(move || write_durably(&folder, &path, &bytes)).await?
             }
-            Storage::S3(folder) => folder.put(path, bytes).await,
+            BackupStorage::S3(folder) => folder.put(path, bytes).await,
         }
     }
 
     pub(super) async fn get(&self, path: &str) -> anyhow::Result<Option<Vec<u8>>> {
         match self {
-            Storage::Folder(folder) => {
+            BackupStorage::Folder(folder) => {
                 let file = folder.join(path);
                 let is_too_large = file.metadata().is_ok_and(|found| found.len() > OBJECT_BYTES_MAX as u64);
                 match is_too_large {
@@ -86,40 +86,40 @@ impl Storage {
                     false => unless_missing(tokio::fs::read(&file).await, &file),
                 }
             }
-            Storage::S3(folder) => folder.get(path).await,
+            BackupStorage::S3(folder) => folder.get(path).await,
         }
     }
 
     pub(super) async fn delete(&self, path: &str) -> anyhow::Result<()> {
         match self {
-            Storage::Folder(folder) => {
+            BackupStorage::Folder(folder) => {
                 let file = folder.join(path);
                 unless_missing(tokio::fs::remove_file(&file).await, &file).map(drop)
             }
-            Storage::S3(folder) => folder.delete(path).await,
+            BackupStorage::S3(folder) => folder.delete(path).await,
         }
     }
 
     pub(super) async fn list(&self, subfolder: &str) -> anyhow::Result<Vec<StoredObject>> {
         match self {
-            Storage::Folder(folder) => {
+            BackupStorage::Folder(folder) => {
                 let listed = folder.join(subfolder);
                 spawn_blocking(move || list_folder(&listed)).await?
             }
-            Storage::S3(folder) => folder.list(subfolder).await,
+            BackupStorage::S3(folder) => folder.list(subfolder).await,
         }
     }
 
     /// Whether the place has another folder whose name begins with `prefix`.
     pub(super) async fn has_other_folder(&self, prefix: &str) -> anyhow::Result<bool> {
         match self {
-            Storage::Folder(folder) => {
+            BackupStorage::Folder(folder) => {
                 let place = folder.parent().unwrap_or(folder);
                 ensure!(place.is_dir(), "the folder {} does not exist", place.display());
                 let is_other = |entry: &StoredObject| entry.name.starts_with(prefix) && !folder.ends_with(&entry.name);
                 Ok(list_folder(place)?.iter().any(is_other))
             }
-            Storage::S3(folder) => folder.has_other_folder(prefix).await,
+            BackupStorage::S3(folder) => folder.has_other_folder(prefix).await,
         }
     }
 }

@@ -35,7 +35,10 @@ async fn every_whole_till_stays_with_its_screens_even_one_that_was_added_after_t
     for node in &nodes[..4] {
         start_node(&data, node).await;
     }
-    BackupArgs { to: copy.clone(), backup: None, pg_dump: false }.run(|| Ok(machine.clone())).await.unwrap();
+    BackupArgs { to: copy.clone(), backup: None, pg_dump: false, encrypted: Default::default() }
+        .run(|| Ok(machine.clone()))
+        .await
+        .unwrap();
     start_node(&data, &nodes[4]).await;
     fs::write(data.join("till-3/till.sqlite"), "damaged").unwrap();
 

@@ -4,7 +4,6 @@ use domain::money::Money;
 use domain::receipt::ReceiptKind;
 use domain::sale_error::ErrorDetails;
 use domain::tender::{TenderKind, Wallet};
-use domain::word::word_of;
 use messages::v1::accounts::Identification;
 use messages::v1::receipt::{Receipt, ReceiptLine, ReceiptTender};
 use messages::v1::view::{CustomerAccount, TillView};

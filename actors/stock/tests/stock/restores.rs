@@ -65,7 +65,12 @@ impl ServerBackup {
     pub(super) async fn take(shop: &mut Shop, server: BackedUpServer) -> ServerBackup {
         let folder = tempfile::tempdir().expect("a folder");
         let machine = server.copy_to(shop, folder.path().join("then")).await;
-        let command = BackupArgs { to: folder.path().join("backup"), backup: None, pg_dump: false };
+        let command = BackupArgs {
+            to: folder.path().join("backup"),
+            backup: None,
+            pg_dump: false,
+            encrypted: Default::default(),
+        };
         command.run(|| Ok(machine)).await.expect("a backup");
         ServerBackup { server, folder }
     }

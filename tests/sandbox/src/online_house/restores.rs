@@ -52,7 +52,12 @@ impl ServerBackup {
             let keys = data.path().join(link::trust::FOLDER);
             fs::create_dir(&keys).and_then(|()| fs::write(keys.join("placeholder"), "")).expect("it is written");
         }
-        let command = BackupArgs { to: self.folder.path().join(COPY), backup: None, pg_dump: true };
+        let command = BackupArgs {
+            to: self.folder.path().join(COPY),
+            backup: None,
+            pg_dump: true,
+            encrypted: Default::default(),
+        };
         command.run(|| Ok(self.machine(data.path()))).await.expect("a backup");
         self
     }
