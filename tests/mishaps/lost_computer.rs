@@ -148,6 +148,30 @@ fn a_disk_gets_only_changes_and_a_missing_disk_or_a_damaged_piece_is_noticed() {
 }
 
 #[test]
+#[ignore = "needs faketime"]
+fn old_backups_take_their_packs_with_them_and_leave_the_newest_whole() {
+    in_system(async {
+        let mut shop = ShopComputer::set_up("store").await;
+        let schedule = [("do", "save"), ("every_minutes", "60"), ("keep_last", "1"), ("keep_days", "0")];
+        shop.owner().await.submit("/backups", &schedule).await;
+        let mut earlier_packs = Vec::new();
+        for (number, clock) in (1..).zip(["+0h", "+7h", "+14h"]) {
+            shop.start(Some(clock));
+            shop.sell(number).await;
+            back_up(&shop.owner().await).await;
+            earlier_packs.extend(files_in(&files_in(&shop.path("data/backups"))[0].join("packs")));
+        }
+        assert_eq!(files_in(&files_in(&shop.path("data/backups"))[0].join("snapshots")).len(), 1);
+        assert!(earlier_packs.iter().any(|pack| !pack.exists()), "{earlier_packs:?}");
+
+        shop.stop();
+        shop.command(&["restore", "data/backups", "--replace-till"]).unwrap();
+        shop.start(Some("+14h"));
+        shop.receipt(3).await;
+    });
+}
+
+#[test]
 #[ignore = "slow"]
 fn the_only_owner_gets_a_new_password_from_the_shops_own_program() {
     in_system(async {

@@ -179,7 +179,7 @@ async fn join_again(machine: &JoinedMachine, code: &JoinCode, introduction: &Int
         None => nodes::store_folder(&own.data, &machine.store),
     };
     enrol(&url, !code.server.is_encrypted, token, me, &folder.join(trust::FOLDER)).await?;
-    Ok(machine::atomic_file::replace_private_file(Path::new(FILE_IN_FOLDER), moved.as_bytes())?)
+    Ok(machine::atomic_file::replace_private_file(&std::path::absolute(FILE_IN_FOLDER)?, moved.as_bytes())?)
 }
 
 /// Writes the settings, and then enrols.
