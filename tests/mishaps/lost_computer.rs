@@ -4,6 +4,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use db::database::Database;
+use migrations::ServerMigrator;
 use reqwest::{Method, StatusCode};
 use sandbox::program::{Program, free_port, output_of};
 use sandbox::visitor::Visitor;
@@ -104,9 +106,14 @@ fn a_disk_gets_only_changes_and_a_missing_disk_or_a_damaged_piece_is_noticed() {
         let owner = shop.owner().await;
         let chosen = owner.send_json(Method::PUT, "/api/v1/backups/place", &json!({ "folder": place })).await;
         let key = chosen["recovery_key"].as_str().unwrap();
+        let office = Database::open_sqlite::<ServerMigrator>(&shop.path("data/hq/hq.sqlite")).await.unwrap();
+        db::scratch::run(&office.writer, "CREATE TABLE years_of_trade AS SELECT randomblob(5000000)", [])
+            .await
+            .unwrap();
+        office.close().await.unwrap();
         let whole_bytes = back_up(&owner).await;
         let idle_bytes = back_up(&owner).await;
-        assert!(idle_bytes * 4 < whole_bytes, "{idle_bytes} of {whole_bytes}");
+        assert!(idle_bytes * 50 < whole_bytes, "{idle_bytes} of {whole_bytes}");
         owner.submit("/backups", &[("do", "rehearse")]).await;
 
         let repository = files_in(&disk).pop().unwrap();
@@ -164,10 +171,23 @@ fn old_backups_take_their_packs_with_them_and_leave_the_newest_whole() {
         assert_eq!(files_in(&files_in(&shop.path("data/backups"))[0].join("snapshots")).len(), 1);
         assert!(earlier_packs.iter().any(|pack| !pack.exists()), "{earlier_packs:?}");
 
+        // The last backup counts, and not the one with the latest date.
+        shop.owner()
+            .await
+            .submit("/backups", &[&schedule[..2], &[("keep_last", "2"), ("keep_days", "0")]].concat())
+            .await;
+        shop.start(Some("+365d"));
+        back_up(&shop.owner().await).await;
+        shop.start(Some("+15h"));
+        shop.sell(4).await;
+        back_up(&shop.owner().await).await;
+
         shop.stop();
+        let too_early = shop.command(&["restore", "data/backups", "--until", "2020-01-01T00:00"]).unwrap_err().message;
+        assert!(too_early.contains("you can choose among: 20"), "{too_early}");
         shop.command(&["restore", "data/backups", "--replace-till"]).unwrap();
-        shop.start(Some("+14h"));
-        shop.receipt(3).await;
+        shop.start(Some("+15h"));
+        shop.receipt(4).await;
     });
 }
 

@@ -206,35 +206,35 @@ fn a_till_joins_a_replaced_server_in_its_own_folder_and_delivers_what_it_has_sol
         let owner = Owner::of_single_shop().await;
         owner.api(Method::PUT, "/api/v1/stores/north", json!({ "name": "North" })).await;
         owner.api(Method::PUT, "/api/v1/stores/north/tills/2", json!({})).await;
-        let code_of = async |machine: &str| {
+        let code_from = async |path: &str| {
             let made = async || {
-                let (_, made) = owner.api(Method::POST, &format!("/api/v1/stores/{machine}/code"), json!({})).await;
+                let (_, made) = owner.api(Method::POST, &format!("/api/v1/stores/north/{path}"), json!({})).await;
                 made["code"].as_str().map(str::to_owned).ok_or_else(|| made.to_string())
             };
             until_ok("a code", made).await
         };
-        let join_server = async |folder| {
-            let port = free_port();
-            let mut server =
-                owner.starts(folder, &["join", &code_of("north").await, "--listen", &format!("127.0.0.1:{port}")]);
-            server.listens(port).await;
+        let join_server = async |folder, address: &str| {
+            let server = owner.starts(folder, &["join", &code_from("code").await, "--listen", address]);
             owner.sees_node("north/1", "online").await;
             server
         };
+        let [old_address, new_address] = [free_port(), free_port()].map(|port| format!("127.0.0.1:{port}"));
 
-        let server = join_server("old-server").await;
-        let mut till = owner.joins_in_terminal("till-2", &code_of("north/tills/2").await);
+        let server = join_server("old-server", &old_address).await;
+        let mut till = owner.joins_in_terminal("till-2", &code_from("tills/2/code").await);
         till.open_shift().await;
         till.sell(1).await;
-        owner.sees("/api/v1/receipts/north/2/1", "Milk").await;
+        owner.sees("/api/v1/receipts/north/2/1", "\"sequence\":1").await;
         server.kill();
         till.sell(2).await;
         till.leave().await;
 
         owner.sees_node("north", "offline").await;
-        let _server = join_server("new-server").await;
-        let mut till = owner.joins_in_terminal("till-2", &code_of("north/tills/2").await);
-        owner.sees("/api/v1/receipts/north/2/2", "Milk").await;
+        let _server = join_server("new-server", &new_address).await;
+        let mut till =
+            owner.joins_in_terminal("till-2", &code_from(&format!("tills/2/code?server={new_address}")).await);
+        till.shows(" SALE ").await;
+        owner.sees("/api/v1/receipts/north/2/2", "\"sequence\":2").await;
         till.sell(3).await;
     });
 }

@@ -27,7 +27,11 @@ impl PlainCopies {
     pub(crate) async fn stored(&self) -> anyhow::Result<Vec<StoredBackup>> {
         let folder = self.folder.clone();
         let prefix = self.prefix.clone();
-        Ok(StoredBackup::newest_first(spawn_blocking(move || list_backups(&folder, &prefix)).await?))
+        let mut stored = spawn_blocking(move || list_backups(&folder, &prefix)).await?;
+        // One that is dated ahead was made under a wrong clock. It must not count as the newest for ever.
+        let future_ms = crate::now_ms() + 60_000;
+        stored.sort_by_key(|backup| (backup.at_ms > future_ms, -backup.at_ms));
+        Ok(stored)
     }
 
     pub(crate) async fn make_and_rotate(

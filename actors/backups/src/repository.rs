@@ -33,7 +33,7 @@ const README: &str = "README.txt";
 const README_TEXT: &str = "These are encrypted backups of OpenStore. Change nothing here.\n\
     To restore one, start OpenStore on a new computer and choose \"Restore\". You need the recovery key.\n";
 /// An unnamed pack that is younger may belong to a backup that a copy of this machine is making.
-const PACK_GRACE_MS: i64 = 6 * 3_600_000;
+const PACK_GRACE_MS: u64 = 6 * 3_600_000;
 /// No list, table or snapshot is larger before compression.
 const DECODED_BYTES_MAX: usize = 64 << 20;
 
@@ -43,8 +43,10 @@ pub enum RepositoryError {
     MistypedKey,
     #[error("the backups in this place were made with another recovery key")]
     OtherKey,
-    #[error("there is no such backup in this place")]
+    #[error("there are no backups in this place: give its whole address, with the folder if it has one")]
     NoBackups,
+    #[error("every backup in this place is from a later time")]
+    TooEarly,
     #[error("the file {0} of the backup is missing or damaged")]
     Damaged(String),
     #[error("{0:#}")]
@@ -61,6 +63,8 @@ pub(crate) struct Repository {
 /// The name of a snapshot's file says this much, so that a list of backups needs no key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct SnapshotName {
+    /// Snapshots are numbered in the order in which they were made, because a clock may be wrong.
+    number: u64,
     pub(crate) at_ms: i64,
     /// What this backup has added to the repository.
     pub(crate) written_bytes: u64,
@@ -122,12 +126,17 @@ impl PackName {
 
 impl SnapshotName {
     fn path(self) -> String {
-        format!("{SNAPSHOTS}/{}-{}.age", self.at_ms, self.written_bytes)
+        format!("{SNAPSHOTS}/{}-{}-{}.age", self.number, self.at_ms, self.written_bytes)
     }
 
     fn parse(name: &str) -> Option<SnapshotName> {
-        let (at_ms, written_bytes) = name.strip_suffix(".age")?.split_once('-')?;
-        Some(SnapshotName { at_ms: at_ms.parse().ok()?, written_bytes: written_bytes.parse().ok()? })
+        let (number, rest) = name.strip_suffix(".age")?.split_once('-')?;
+        let (at_ms, written_bytes) = rest.split_once('-')?;
+        Some(SnapshotName {
+            number: number.parse().ok()?,
+            at_ms: at_ms.parse().ok()?,
+            written_bytes: written_bytes.parse().ok()?,
+        })
     }
 }
 
@@ -169,20 +178,21 @@ impl Repository {
         self.snapshots().await.map(drop)
     }
 
-    /// The newest comes first.
+    /// The one that was made last comes first.
     pub(crate) async fn snapshots(&self) -> anyhow::Result<Vec<SnapshotName>> {
         let objects = self.storage.list(SNAPSHOTS).await?;
         let names = BTreeSet::from_iter(objects.iter().filter_map(|object| SnapshotName::parse(&object.name)));
         Ok(names.into_iter().rev().collect())
     }
 
-    /// Finds the newest snapshot that is not after `until_ms`.
+    /// Finds the last snapshot that is not dated after `until_ms`.
     pub(crate) async fn find(&self, until_ms: i64) -> Result<SnapshotName, RepositoryError> {
         let snapshots = self.snapshots().await?;
-        if snapshots.is_empty() && self.storage.has_other_folder(FOLDER_PREFIX).await? {
-            return Err(RepositoryError::OtherKey);
+        if snapshots.is_empty() {
+            let has_others = self.storage.has_other_folder(FOLDER_PREFIX).await?;
+            return Err(if has_others { RepositoryError::OtherKey } else { RepositoryError::NoBackups });
         }
-        snapshots.into_iter().find(|snapshot| snapshot.at_ms <= until_ms).ok_or(RepositoryError::NoBackups)
+        snapshots.into_iter().find(|snapshot| snapshot.at_ms <= until_ms).ok_or(RepositoryError::TooEarly)
     }
 
     /// Says where a snapshot is, in the form that `restore` takes.
@@ -208,7 +218,7 @@ impl Repository {
         }
         let Some(newest) = kept.first() else { return Ok(()) };
         for pack in self.storage.list(PACKS).await?.iter().filter_map(PackName::of) {
-            if !needed.contains(&pack) && pack.at_ms < newest.at_ms - PACK_GRACE_MS {
+            if !needed.contains(&pack) && pack.at_ms.abs_diff(newest.at_ms) > PACK_GRACE_MS {
                 self.storage.delete(&pack.path()).await?;
             }
         }

@@ -44,15 +44,6 @@ pub(crate) struct StoredBackup {
     pub(crate) bytes: u64,
 }
 
-impl StoredBackup {
-    /// One that is dated ahead was made under a wrong clock. It must not count as the newest for ever.
-    pub(crate) fn newest_first(mut backups: Vec<StoredBackup>) -> Vec<StoredBackup> {
-        let future_ms = crate::now_ms() + 60_000;
-        backups.sort_by_key(|backup| (backup.at_ms > future_ms, -backup.at_ms));
-        backups
-    }
-}
-
 impl BackupSchedule {
     pub(crate) fn postgres_handling(&self) -> PostgresHandling {
         if self.pg_dump { PostgresHandling::Dumped } else { PostgresHandling::LeftOut }

@@ -214,8 +214,7 @@ impl BackupScheduler {
             at_ms: snapshot.at_ms,
             bytes: snapshot.written_bytes,
         };
-        let ordered = StoredBackup::newest_first(snapshots.iter().map(describe).collect());
-        let outdated_ms = schedule.outdated(&Vec::from_iter(ordered.iter().map(|backup| backup.at_ms)));
+        let outdated_ms = schedule.outdated(&Vec::from_iter(snapshots.iter().map(|snapshot| snapshot.at_ms)));
         let outdated = Vec::from_iter(snapshots.extract_if(.., |snapshot| outdated_ms.contains(&snapshot.at_ms)));
 
         setup::set_stored(&self.database.writer, &Vec::from_iter(snapshots.iter().map(describe))).await?;
@@ -240,7 +239,9 @@ impl BackupScheduler {
 
     /// Returns the time of the backup.
     async fn read_newest(&self) -> anyhow::Result<i64> {
-        let target = self.target(&self.schedule().await?).await?;
+        let schedule = self.schedule().await?;
+        let target = self.target(&schedule).await?;
+        self.check_disk(&schedule, &target).await?;
         let newest = self.stored(&target).await?.into_iter().next().context("there is no backup yet")?;
         let place = match target {
             BackupTarget::Chosen(place) => place,
@@ -248,6 +249,6 @@ impl BackupScheduler {
             BackupTarget::Plain(_) => return Ok(crate::manifest::verify(&newest.folder).await?.at_ms),
         };
         let key = self.recovery_key().await?;
-        Ok(UnpackedBackup::fetch(&place, key, newest.at_ms, &self.machine.data).await?.at_ms())
+        Ok(UnpackedBackup::fetch(&place, key, i64::MAX, &self.machine.data).await?.at_ms())
     }
 }

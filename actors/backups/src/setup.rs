@@ -68,7 +68,7 @@ pub(crate) fn key_in(folder: &Path) -> Option<RecoveryKey> {
 
 /// The list is as of the last attempt, so that pages need not ask a slow or absent place.
 pub(crate) async fn stored(db: &dyn Executor) -> Result<Vec<StoredBackup>, DbErr> {
-    node_settings::read(db, STORED_SETTING).await.map(StoredBackup::newest_first)
+    node_settings::read(db, STORED_SETTING).await
 }
 
 pub(crate) async fn set_stored(db: &dyn Executor, backups: &[StoredBackup]) -> Result<(), DbErr> {

@@ -15,6 +15,8 @@ use crate::setup;
 
 /// A backup skips a folder with such a name.
 pub(crate) const FOLDER: &str = "unpacked-backup.new";
+const TIME_FORMAT: &str = "%Y-%m-%dT%H:%M";
+const TIMES_LISTED_MAX: usize = 30;
 
 /// Its folder is deleted when it is dropped.
 pub struct UnpackedBackup {
@@ -71,7 +73,14 @@ pub struct EncryptedBackupArgs {
 }
 
 fn parse_time(text: &str) -> Result<NaiveDateTime, chrono::ParseError> {
-    NaiveDateTime::parse_from_str(&text.replace(' ', "T"), "%Y-%m-%dT%H:%M")
+    NaiveDateTime::parse_from_str(&text.replace(' ', "T"), TIME_FORMAT)
+}
+
+/// Lists when the backups in a place were made, by this machine's clock, the last one first. After an error it is empty.
+pub async fn backup_times(place: &BackupPlace, key: RecoveryKey) -> Vec<NaiveDateTime> {
+    let snapshots = async { Repository::new(place, key)?.snapshots().await }.await.unwrap_or_default();
+    let clock = Clock::system();
+    snapshots.iter().take(TIMES_LISTED_MAX).map(|snapshot| clock.local(snapshot.at_ms).naive_local()).collect()
 }
 
 /// Returns the last millisecond of a minute on this machine's clock.
@@ -107,11 +116,18 @@ impl EncryptedBackupArgs {
             return Ok(None);
         }
 
-        let key = match &self.recovery_key {
+        let key: RecoveryKey = match &self.recovery_key {
             Some(typed) => typed.parse()?,
             None => key_folder.and_then(setup::key_in).context("this backup is encrypted: give its --recovery-key")?,
         };
         let until_ms = self.until.map(end_of_minute_ms).or(NamedBackup::of(from.to_owned()).at_ms);
-        Ok(Some(UnpackedBackup::fetch(&place, key, until_ms.unwrap_or(i64::MAX), scratch).await?))
+        match UnpackedBackup::fetch(&place, key.clone(), until_ms.unwrap_or(i64::MAX), scratch).await {
+            Err(error @ (RepositoryError::TooEarly | RepositoryError::Damaged(_))) => {
+                let times = backup_times(&place, key).await;
+                let times = Vec::from_iter(times.iter().map(|time| time.format(TIME_FORMAT).to_string()));
+                anyhow::bail!("{error}. With --until you can choose among: {}", times.join(", "))
+            }
+            fetched => Ok(Some(fetched?)),
+        }
     }
 }

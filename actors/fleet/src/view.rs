@@ -459,7 +459,9 @@ fn add_reported_faults(report: &NodeReport, faults: &mut Vec<NodeFault>) {
     }
     for (name, detail) in &report.concerns {
         // A node of a later version may have kinds that this one does not know.
-        if let Ok(kind) = name.parse() {
+        let Ok(kind) = name.parse() else { continue };
+        // A clock that has leapt once more is not right again.
+        if kind != FaultKind::ClockLeapt || !report.concerns.contains_key(FaultKind::ClockDoubted.name()) {
             add(kind, detail.clone());
         }
     }

@@ -35,20 +35,22 @@ pub(super) async fn contribute(page: Page<(), BackupsState>, topic: Rc<PageTopic
 
 async fn advice(state: &BackupsState, scheduler: &BackupScheduler) -> anyhow::Result<Option<BackupAdvice>> {
     let setup = BackupSetup::read(&state.server.database.reader).await?;
-    if setup.place.is_some() {
-        return Ok((!setup.is_key_kept).then_some(BackupAdvice { texts: "inbox-key", path: KEY }));
-    }
     if setup.is_place_declined {
         return Ok(None);
+    }
+    if setup.place.is_some() && !setup.is_key_kept {
+        return Ok(Some(BackupAdvice { texts: "inbox-key", path: KEY }));
     }
 
     let schedule = scheduler.schedule().await?;
     let texts = if schedule.every_minutes == 0 {
         "inbox-off"
-    } else if leaves_machine(scheduler, &scheduler.target(&schedule).await?) {
+    } else if !leaves_machine(scheduler, &scheduler.target(&schedule).await?) {
+        "inbox-local"
+    } else if setup.place.is_none() {
         "inbox-plain"
     } else {
-        "inbox-local"
+        return Ok(None);
     };
     Ok(Some(BackupAdvice { texts, path: PLACE }))
 }

@@ -63,9 +63,7 @@ async fn render(page: &BackupsPage, flash: Flash) -> HttpResult {
 
     let mut online = Section::new(page.tr("place-bucket")).note(page.tr("place-bucket-help"));
     let fields = vec![
-        text("address", "field-bucket-address")
-            .help("https://s3.eu-west-2.amazonaws.com/my-bucket")
-            .with(bucket.address),
+        text("address", "field-bucket-address").with(bucket.address),
         text("access_key", "field-access-key").with(bucket.access_key),
         Field::new("secret_key", page.tr("field-secret-key"), FieldKind::Password),
         text("region", "field-region").optional().with(bucket.region),
@@ -90,6 +88,10 @@ pub(super) async fn choose(page: &BackupsPage, place: Option<BackupPlace>) -> Re
             return Err(unusable(page.tr("place-too-long")));
         }
         if let BackupPlace::Folder(folder) = place {
+            let data = scheduler.machine.data.canonicalize().map_err(HttpError::internal)?;
+            if folder.canonicalize().is_ok_and(|folder| folder.starts_with(data)) {
+                return Err(unusable(page.tr("place-in-data")));
+            }
             mark_folder(&page.l10n, &scheduler, folder).await?;
         }
         let key = scheduler.recovery_key().await.map_err(HttpError::internal)?;
@@ -148,8 +150,10 @@ pub(super) async fn key_page(page: BackupsPage) -> HttpResult {
     let setup = read_setup(&page).await?;
 
     let mut sheet = Section::new(page.tr("key-sheet")).note(page.tr("key-help"));
-    sheet.facts.push((page.tr("key-of"), page.site.name.to_string()));
-    sheet.facts.extend(setup.place.as_ref().map(|place| (page.tr("stored-in"), place.address())));
+    let business = page.site.directory().business.as_ref().map(|business| business.name.clone()).unwrap_or_default();
+    sheet.facts.push((page.tr("key-of"), web::components::dotted(&[&business, &page.site.name])));
+    sheet.facts.push((page.tr("key-printed"), page.l10n.time(page.clock.now_ms(), &page.clock)));
+    sheet.facts.extend(setup.place.as_ref().map(|place| (page.tr("key-place"), place.address())));
     if let Some(BackupPlace::S3(bucket)) = &setup.place {
         sheet.facts.push((page.tr("field-access-key"), bucket.access_key.clone()));
         sheet.facts.push((page.tr("field-secret-key"), page.tr("key-secret-apart")));

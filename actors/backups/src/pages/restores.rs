@@ -118,7 +118,7 @@ pub(super) fn declarations(page: &BackupsPage) -> Section {
         let topics = recoveries.iter().flat_map(topics).filter(|topic| seen.insert(**topic));
         (page.tr(title), Vec::from_iter(topics.map(|topic| page.tr(&format!("topic-{topic}")))).join("; "))
     };
-    let mut section = Section::new(page.tr("declared")).note(page.tr("declared-note"));
+    let mut section = Section::new(page.tr("declared")).folded().note(page.tr("declared-note"));
     section.facts = vec![
         row("declared-back", |recovery| recovery.comes_back),
         row("declared-jumps", |recovery| recovery.jumps),

@@ -45,7 +45,8 @@ pub(super) struct S3Folder {
 
 impl S3Folder {
     pub(super) fn new(settings: &S3Bucket, folder: &str) -> anyhow::Result<S3Folder> {
-        let bad_address = || anyhow!("the address must name the service and the bucket, as in https://HOST/BUCKET");
+        let bad_address =
+            || anyhow!("the address must be like https://HOST/BUCKET or https://HOST/BUCKET/FOLDER, without spaces");
         let uri: Uri = settings.address.trim().parse().map_err(|_| bad_address())?;
         let scheme = uri.scheme_str().filter(|scheme| ["http", "https"].contains(scheme)).ok_or_else(bad_address)?;
         let authority =

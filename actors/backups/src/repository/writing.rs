@@ -206,7 +206,8 @@ impl SnapshotWriter<'_> {
         let snapshot = self.pack(index).await?;
 
         let encrypted = self.repository.key.encrypt(&zstd::bulk::compress(&to_body(&snapshot), 0)?)?;
-        let name = SnapshotName { at_ms, written_bytes: self.written_bytes + encrypted.len() as u64 };
+        let number = self.repository.snapshots().await?.first().map_or(0, |last| last.number).saturating_add(1);
+        let name = SnapshotName { number, at_ms, written_bytes: self.written_bytes + encrypted.len() as u64 };
         self.repository.storage.put(&name.path(), encrypted).await?;
         self.packer().known.leave_sparse_packs(&snapshot.packs);
         Ok(name)

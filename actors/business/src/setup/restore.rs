@@ -9,12 +9,14 @@ use domain::validation::ValidationError;
 use domain::{require, validation_error};
 use runtime::clock::Clock;
 use web::body::FormBody;
+use web::console::{self, WizardFrame};
 use web::forms::FormData;
 use web::http_error::HttpResult;
 use web::page_layout::redirect;
+use web::texts::Localizer;
 
+use super::SetupState;
 use super::claim::{form_of, render_dead_link};
-use super::{SetupState, render_step};
 use crate::settings::form::{FormError, FormState};
 
 pub(super) const PATH: &str = "/start/restore";
@@ -33,13 +35,19 @@ pub struct RestoreRequest {
     pub until: Option<NaiveDateTime>,
 }
 
+/// `times` are those of the backups that the place has.
 #[derive(Clone)]
 pub enum RestoreFailure {
     MistypedKey,
     OtherKey,
     NoBackups,
-    /// It names the file.
-    Damaged(String),
+    TooEarly {
+        times: Vec<NaiveDateTime>,
+    },
+    Damaged {
+        file: String,
+        times: Vec<NaiveDateTime>,
+    },
     /// It gives the reason in English.
     Unreadable(String),
 }
@@ -66,12 +74,17 @@ struct RestoreTemplate<'a> {
 }
 
 impl RestoreFailure {
-    fn into_error(self) -> ValidationError {
+    fn into_error(self, l10n: &Localizer) -> ValidationError {
+        let list =
+            |times: Vec<NaiveDateTime>| Vec::from_iter(times.into_iter().map(|time| l10n.moment(time))).join(", ");
         match self {
             RestoreFailure::MistypedKey => validation_error!("recovery_key", "bad-recovery-key"),
             RestoreFailure::OtherKey => validation_error!("recovery_key", "bad-recovery-key-other"),
             RestoreFailure::NoBackups => validation_error!("place", "bad-backup-none"),
-            RestoreFailure::Damaged(file) => validation_error!("until", "bad-backup-damaged", file = file),
+            RestoreFailure::TooEarly { times } => validation_error!("until", "bad-backup-early", times = list(times)),
+            RestoreFailure::Damaged { file, times } => {
+                validation_error!("until", "bad-backup-damaged", file = file, times = list(times))
+            }
             RestoreFailure::Unreadable(why) => validation_error!("place", "bad-backup-place", why = why),
         }
     }
@@ -103,13 +116,22 @@ impl RestoreRequest {
     }
 }
 
+/// The steps of a new business do not apply here.
+fn render(body: &RestoreTemplate<'_>) -> HttpResult {
+    let l10n = &body.form.l10n;
+    let frame = WizardFrame {
+        title: &l10n.tr("restore-title"),
+        language: l10n.language(),
+        user_name: None,
+        steps: Vec::new(),
+        current: None,
+        note: String::new(),
+    };
+    console::wizard(&frame, body)
+}
+
 fn render_form(form: &FormState) -> HttpResult {
-    Ok(form.with_status(render_step(
-        &form.l10n,
-        None,
-        None,
-        &RestoreTemplate { form, status: None, is_fetched: false },
-    )?))
+    Ok(form.with_status(render(&RestoreTemplate { form, status: None, is_fetched: false })?))
 }
 
 pub(super) async fn page(request: HttpRequest, setup: Data<SetupState>, Query(query): Query<FormData>) -> HttpResult {
@@ -124,7 +146,7 @@ pub(super) async fn page(request: HttpRequest, setup: Data<SetupState>, Query(qu
         RestoreProgress::NotAsked => return render_form(&form),
         RestoreProgress::Failed(asked, failure) => {
             form.values.extend(asked.into_values());
-            return render_form(&FormState { error: Some(FormError::Field(failure.into_error())), ..form });
+            return render_form(&FormState { error: Some(FormError::Field(failure.into_error(&form.l10n))), ..form });
         }
         RestoreProgress::Fetching(_) => (l10n.tr("restore-fetching"), "2"),
         RestoreProgress::Fetched { backup_ms } => {
@@ -133,7 +155,7 @@ pub(super) async fn page(request: HttpRequest, setup: Data<SetupState>, Query(qu
         }
     };
     let is_fetched = matches!(progress, RestoreProgress::Fetched { .. });
-    let mut page = render_step(l10n, None, None, &RestoreTemplate { form: &form, status: Some(status), is_fetched })?;
+    let mut page = render(&RestoreTemplate { form: &form, status: Some(status), is_fetched })?;
     page.headers_mut().insert(REFRESH, HeaderValue::from_static(refresh));
     Ok(page)
 }

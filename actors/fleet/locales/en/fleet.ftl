@@ -333,5 +333,5 @@ clock-confirmed = The time is confirmed.
 clock-machines = Clocks that have jumped
 clock-machine = Computer
 clock-leap = Since its last trusted time
-clock-waits = Until then these computers write nothing off, delete no old records and send no scheduled reports.
+clock-waits = Until the time is confirmed, these computers write nothing off, delete no old records and send no scheduled reports.
 clock-disagrees = These computers show another time, or did not answer: { $names }. Check their clocks.

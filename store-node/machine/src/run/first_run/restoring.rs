@@ -3,8 +3,8 @@
 use std::path::Path;
 use std::time::Duration;
 
-use backups::repository::{RepositoryError, S3Bucket};
-use backups::unpacked::{UnpackedBackup, end_of_minute_ms, place_of};
+use backups::repository::{BackupPlace, RecoveryKey, RepositoryError, S3Bucket};
+use backups::unpacked::{UnpackedBackup, backup_times, end_of_minute_ms, place_of};
 use business::setup::{FirstRun, RestoreFailure, RestoreRequest};
 
 use crate::settings::FETCHED_BACKUP;
@@ -14,29 +14,36 @@ const LAST_PAGE_WAIT: Duration = Duration::from_secs(4);
 
 /// Returns once [`FETCHED_BACKUP`] has a whole backup.
 pub(super) async fn wait_for_backup(first_run: &FirstRun) {
-    first_run.wait_for_restore(async |asked| fetch(asked).await.map_err(explain)).await;
+    first_run.wait_for_restore(fetch).await;
     tokio::time::sleep(LAST_PAGE_WAIT).await;
 }
 
-async fn fetch(asked: RestoreRequest) -> Result<i64, RepositoryError> {
+async fn fetch(asked: RestoreRequest) -> Result<i64, RestoreFailure> {
     let RestoreRequest { place, access_key, secret_key, region, recovery_key, until } = asked;
     let place = place_of(S3Bucket { address: place, region, access_key, secret_key });
+    let key: RecoveryKey = recovery_key.parse().map_err(|_| RestoreFailure::MistypedKey)?;
     let until_ms = until.map_or(i64::MAX, end_of_minute_ms);
-    let unpacked = UnpackedBackup::fetch(&place, recovery_key.parse()?, until_ms, Path::new(".")).await?;
+    let unpacked = match UnpackedBackup::fetch(&place, key.clone(), until_ms, Path::new(".")).await {
+        Ok(unpacked) => unpacked,
+        Err(error) => return Err(explain(error, &place, key).await),
+    };
+
     if !unpacked.has_settings() {
         let why = "its machine had settings of its own: put them in place, and use the command `restore`";
-        return Err(anyhow::anyhow!(why).into());
+        return Err(RestoreFailure::Unreadable(why.to_owned()));
     }
-    std::fs::rename(unpacked.folder(), FETCHED_BACKUP).map_err(anyhow::Error::new)?;
+    std::fs::rename(unpacked.folder(), FETCHED_BACKUP)
+        .map_err(|error| RestoreFailure::Unreadable(error.to_string()))?;
     Ok(unpacked.at_ms())
 }
 
-fn explain(error: RepositoryError) -> RestoreFailure {
+async fn explain(error: RepositoryError, place: &BackupPlace, key: RecoveryKey) -> RestoreFailure {
     match error {
         RepositoryError::MistypedKey => RestoreFailure::MistypedKey,
         RepositoryError::OtherKey => RestoreFailure::OtherKey,
         RepositoryError::NoBackups => RestoreFailure::NoBackups,
-        RepositoryError::Damaged(file) => RestoreFailure::Damaged(file),
+        RepositoryError::TooEarly => RestoreFailure::TooEarly { times: backup_times(place, key).await },
+        RepositoryError::Damaged(file) => RestoreFailure::Damaged { file, times: backup_times(place, key).await },
         RepositoryError::Other(error) => RestoreFailure::Unreadable(format!("{error:#}")),
     }
 }
