@@ -96,8 +96,12 @@ fn a_crowd_of_silent_strangers_displaces_only_itself() {
         }
         drop(crowd);
         until("all are gone", async || (office.status().await.strangers == 0, ())).await;
-        let count: i64 = office.refusals(1).await.iter().map(|row| row.count).sum();
-        assert!(count >= 150, "{count}");
+        // The log is written at intervals, so its first rows may have only some of them.
+        until("the displaced ones are counted", async || {
+            let count: i64 = office.refusals(1).await.iter().map(|row| row.count).sum();
+            (count >= 150, count)
+        })
+        .await;
         assert!(office.gate.refusals().held() <= 65);
     });
 }
