@@ -65,8 +65,8 @@ const SECONDS: &str = "OPENSTORE_CHAOS_SECONDS";
 #[ignore = "needs OPENSTORE_CHAOS_SECONDS, for how long processes are killed"]
 fn processes_killed_at_random_lose_double_and_reorder_nothing() {
     in_system(async {
-        if let Some((until, seed)) = asked() {
-            die_at_random(&ProcessShop::prepare(), until, seed).await;
+        if let Some((selling_time, seed)) = asked() {
+            die_at_random(&ProcessShop::prepare(), selling_time, seed).await;
         }
     });
 }
@@ -75,27 +75,27 @@ fn processes_killed_at_random_lose_double_and_reorder_nothing() {
 #[ignore = "needs OPENSTORE_CHAOS_SECONDS, and the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
 fn head_office_processes_killed_at_random_lose_nothing_on_postgres_and_nats() {
     in_system(async {
-        if let Some((until, seed)) = asked() {
-            die_at_random(&ProcessShop::on_servers().await, until, seed).await;
+        if let Some((selling_time, seed)) = asked() {
+            die_at_random(&ProcessShop::on_servers().await, selling_time, seed).await;
         }
     });
 }
 
-/// When to stop, and the seed.
-fn asked() -> Option<(Instant, u64)> {
+/// How long each till sells, and the seed.
+fn asked() -> Option<(Duration, u64)> {
     let Some(seconds) = effort::setting(SECONDS) else {
         println!("{SECONDS} says nothing: processes were not killed at random");
         return None;
     };
     let seed = effort::setting("OPENSTORE_CHAOS_SEED").unwrap_or_else(effort::first_seed);
     println!("processes die at random for {seconds} s, seed {seed}");
-    Some((Instant::now() + Duration::from_secs(seconds), seed))
+    Some((Duration::from_secs(seconds), seed))
 }
 
-async fn die_at_random(shop: &ProcessShop, until: Instant, seed: u64) {
+async fn die_at_random(shop: &ProcessShop, selling_time: Duration, seed: u64) {
     let (mut parts, mut store) = shop.start_parts().await;
     let at_work = Cell::new(TILLS);
-    let tills = (1..=TILLS).map(|till| works(shop, TillId(till), seed, until, &at_work));
+    let tills = (1..=TILLS).map(|till| works(shop, TillId(till), seed, selling_time, &at_work));
     let servers = async {
         let mut random = StdRng::seed_from_u64(seed);
         let mut deaths = [0_u32; 2];
@@ -144,13 +144,15 @@ async fn works(
     shop: &ProcessShop,
     number: TillId,
     seed: u64,
-    until: Instant,
+    selling_time: Duration,
     at_work: &Cell<u32>,
 ) -> (Terminal, Counter, u64) {
     let mut random = StdRng::seed_from_u64(seed ^ u64::from(number.0));
     let counter = shop.counter(number).await;
     let mut till = shop.till(&counter);
     till.open_shift().await;
+    // The time counts from here, because a busy machine can spend all of it on starting the servers.
+    let until = Instant::now() + selling_time;
     let mut sold = 0;
     while Instant::now() < until {
         let dies = random.random_ratio(1, 12).then(|| random.random_range(0..3));
