@@ -76,7 +76,7 @@ impl RestaurantView {
             Some(TicketState::Queued | TicketState::Sending) | None => KitchenStatus::OnItsWay,
             Some(TicketState::Unknown | TicketState::Failed | TicketState::Stale) => KitchenStatus::Lacks,
         };
-        // Of a set menu the waiter watches the course that is being cooked, unless another needs a person.
+        // A set menu shows the status of the course that is being cooked, unless an earlier one needs a person.
         let (earlier, latest) = line.tickets.split_at_checked(line.earlier_tickets.unwrap_or(0)).unwrap_or_default();
         let troubles = earlier.iter().map(of_ticket).filter(|status| *status >= KitchenStatus::Discarded);
         let due = (line.unsent() > 0 && !order.holds(line)).then_some(KitchenStatus::New);
