@@ -72,9 +72,7 @@ impl PlainCopies {
         let needed = stored.first().map_or(0, |newest| newest.bytes).max(data_bytes);
         let disk = Disk::of(folder);
         let percent_after = |freed: u64| {
-            disk.space()
-                .and_then(|space| ((space.used + needed).saturating_sub(freed) * 100).checked_div(space.total))
-                .unwrap_or(0)
+            disk.space().filter(|space| space.total > 0).map_or(0, |space| space.percent_after(needed, freed))
         };
 
         let older_bytes = stored.iter().skip(1).map(|backup| backup.bytes).sum();

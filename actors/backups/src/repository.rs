@@ -14,6 +14,7 @@ mod writing;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use runtime::atomic_file::UNFINISHED_EXTENSION;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tokio::task::spawn_blocking;
@@ -113,6 +114,12 @@ struct PackName {
     random: u32,
 }
 
+impl Snapshot {
+    fn read(compressed: &[u8]) -> Option<Snapshot> {
+        decode(&decompress(compressed)?)
+    }
+}
+
 impl PackName {
     fn path(self) -> String {
         format!("{PACKS}/{}-{}.age", self.at_ms, self.random)
@@ -200,26 +207,28 @@ impl Repository {
         self.storage.address_of(&snapshot.path())
     }
 
-    /// Deletes these snapshots, and then the packs that no other one names.
-    pub(crate) async fn forget(&self, outdated: &[SnapshotName]) -> Result<(), RepositoryError> {
+    /// Deletes the `outdated` snapshots, and then the packs that none of the `kept` ones names.
+    pub(crate) async fn forget(&self, outdated: &[SnapshotName], kept: &[SnapshotName]) -> Result<(), RepositoryError> {
         for snapshot in outdated {
             self.storage.delete(&snapshot.path()).await?;
         }
 
-        let kept = self.snapshots().await?;
         let mut needed = BTreeSet::new();
-        for name in &kept {
-            match self.read_snapshot(*name).await {
-                Ok(snapshot) => needed.extend(snapshot.packs.iter().map(|used| used.pack)),
-                // Nothing can be restored from it, with or without its packs.
-                Err(RepositoryError::Damaged(_)) => {}
-                Err(error) => return Err(error),
+        for name in kept {
+            // It was listed a moment ago, so it may come back, and nobody knows which packs it needs.
+            let Some(encrypted) = self.storage.get(&name.path()).await? else { return Ok(()) };
+            // Nothing can be restored from a damaged one, with or without its packs.
+            if let Some(snapshot) = self.decrypt(encrypted).await?.and_then(|compressed| Snapshot::read(&compressed)) {
+                needed.extend(snapshot.packs.iter().map(|used| used.pack));
             }
         }
         let Some(newest) = kept.first() else { return Ok(()) };
-        for pack in self.storage.list(PACKS).await?.iter().filter_map(PackName::of) {
-            if !needed.contains(&pack) && pack.at_ms.abs_diff(newest.at_ms) > PACK_GRACE_MS {
-                self.storage.delete(&pack.path()).await?;
+        for object in self.storage.list(PACKS).await? {
+            let is_unused =
+                |pack: PackName| !needed.contains(&pack) && pack.at_ms.abs_diff(newest.at_ms) > PACK_GRACE_MS;
+            let is_unfinished = object.name.ends_with(UNFINISHED_EXTENSION);
+            if is_unfinished || PackName::of(&object).is_some_and(is_unused) {
+                self.storage.delete(&format!("{PACKS}/{}", object.name)).await?;
             }
         }
         Ok(())
@@ -227,15 +236,20 @@ impl Repository {
 
     async fn read_snapshot(&self, name: SnapshotName) -> Result<Snapshot, RepositoryError> {
         let compressed = self.read(&name.path()).await?;
-        decompress(&compressed).and_then(|bytes| decode(&bytes)).ok_or_else(|| RepositoryError::Damaged(name.path()))
+        Snapshot::read(&compressed).ok_or_else(|| RepositoryError::Damaged(name.path()))
     }
 
     /// Decrypts a file, which also proves that it is whole.
     async fn read(&self, path: &str) -> Result<Vec<u8>, RepositoryError> {
         let damaged = || RepositoryError::Damaged(path.to_owned());
         let encrypted = self.storage.get(path).await?.ok_or_else(damaged)?;
+        self.decrypt(encrypted).await?.ok_or_else(damaged)
+    }
+
+    /// Returns `None` for a damaged file.
+    async fn decrypt(&self, encrypted: Vec<u8>) -> anyhow::Result<Option<Vec<u8>>> {
         let key = self.key.clone();
-        spawn_blocking(move || key.decrypt(&encrypted)).await.map_err(anyhow::Error::new)?.ok_or_else(damaged)
+        Ok(spawn_blocking(move || key.decrypt(&encrypted)).await?)
     }
 }
 

@@ -41,8 +41,13 @@ pub(crate) enum BackupTarget {
 #[derive(Clone)]
 pub(crate) struct Rehearsal {
     pub(crate) at_ms: i64,
-    /// It is the time of the backup that was whole, or why none was.
-    pub(crate) outcome: Result<i64, String>,
+    pub(crate) outcome: RehearsalOutcome,
+}
+
+#[derive(Clone)]
+pub(crate) enum RehearsalOutcome {
+    Whole { backup_ms: i64 },
+    Failed { reason: String },
 }
 
 #[derive(Default)]
@@ -218,23 +223,26 @@ impl BackupScheduler {
         let outdated = Vec::from_iter(snapshots.extract_if(.., |snapshot| outdated_ms.contains(&snapshot.at_ms)));
 
         setup::set_stored(&self.database.writer, &Vec::from_iter(snapshots.iter().map(describe))).await?;
-        Ok(repository.forget(&outdated).await?)
+        Ok(repository.forget(&outdated, &snapshots).await?)
     }
 
     /// Fetches the newest backup and checks all of it, as a restore would. Nothing is started, so nothing is sent.
     pub(crate) async fn rehearse(&self) -> anyhow::Result<()> {
         let mut work = self.take_turn().await?;
-        let outcome = self.read_newest().await;
-        if let Err(error) = &outcome
+        let read = self.read_newest().await;
+        if let Err(error) = &read
             && let Some(RepositoryError::Damaged(_)) = error.downcast_ref()
         {
             // The next backup comes soon, and must not lean on what is damaged.
             work.known = KnownPieces::distrusted();
             self.concerns.set(Concern::BackupFailed, Some(error.to_string()));
         }
-        let outcome = outcome.map_err(|error| format!("{error:#}"));
-        self.rehearsal.send_replace(Some(Rehearsal { at_ms: now_ms(), outcome: outcome.clone() }));
-        outcome.map(drop).map_err(anyhow::Error::msg)
+        let outcome = match &read {
+            Ok(backup_ms) => RehearsalOutcome::Whole { backup_ms: *backup_ms },
+            Err(error) => RehearsalOutcome::Failed { reason: format!("{error:#}") },
+        };
+        self.rehearsal.send_replace(Some(Rehearsal { at_ms: now_ms(), outcome }));
+        read.map(drop).map_err(|error| anyhow::anyhow!("{error:#}"))
     }
 
     /// Returns the time of the backup.

@@ -1,14 +1,14 @@
 //! What a server remembers about its encrypted backups: their place, their key, and which ones there are.
 
-use std::io::Write;
 use std::path::{Path, PathBuf};
 
+use anyhow::Context;
 use db::database::Database;
 use db::{Executor, node_settings};
+use runtime::atomic_file::replace_private_file;
 use sea_orm::DbErr;
 use serde::{Deserialize, Serialize};
 
-use crate::copying::create_private;
 use crate::repository::{BackupPlace, RecoveryKey};
 use crate::schedule::StoredBackup;
 
@@ -46,17 +46,21 @@ pub(crate) async fn recovery_key(database: &Database, folder: &Path) -> anyhow::
     let mut stored = node_settings::read_for_update::<String>(&transaction, KEY_SETTING).await?;
     let key = match stored.get("key") {
         Some(text) => text.parse()?,
-        // A database from before the first encrypted backup may have been restored.
-        None => in_file.clone().unwrap_or_else(RecoveryKey::generate),
+        None => {
+            // A database from before the first encrypted backup may have been restored.
+            let key = in_file.clone().unwrap_or_else(RecoveryKey::generate);
+            stored.insert("key".to_owned(), key.reveal());
+            node_settings::write(&transaction, KEY_SETTING, &stored).await?;
+            key
+        }
     };
-    stored.insert("key".to_owned(), key.reveal());
-    node_settings::write(&transaction, KEY_SETTING, &stored).await?;
     transaction.commit().await?;
 
     if in_file.is_none_or(|known| known.reveal() != key.reveal()) {
-        let mut file = create_private(&folder.join(KEY_FILE))?;
-        writeln!(file, "{}", key.reveal())?;
-        file.sync_all()?;
+        let file = folder.join(KEY_FILE);
+        let text = format!("{}\n", key.reveal());
+        replace_private_file(&file, text.as_bytes())
+            .with_context(|| format!("{} cannot be written", file.display()))?;
     }
     Ok(key)
 }

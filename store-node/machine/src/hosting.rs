@@ -11,9 +11,9 @@ use futures_util::future::BoxFuture;
 use link::admit::{Admit, TokenRefusal};
 use link::apply::{Peer, PeerRole};
 use messages::v1::business::Directory;
+use runtime::atomic_file::replace_file;
 use web::authentication::hash_of;
 
-use crate::atomic_file::replace_file;
 use crate::nodes;
 
 /// Each has a thread and two databases. More than this belong on machines of their own.

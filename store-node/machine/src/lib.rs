@@ -8,7 +8,6 @@
 //!
 //! Must never: decide a price, a tax or a right.
 
-pub mod atomic_file;
 pub mod catering;
 pub mod counter;
 pub mod features;

@@ -15,11 +15,11 @@ use devices::choice::{ChosenProtocol, Protocol};
 use devices::port::PortAddress;
 use domain::ids::TillAddress;
 use messages::v1::business::{DeviceRecord, Directory, TillDevices};
+use runtime::atomic_file::replace_file;
 use serde::{Deserialize, Serialize};
 use till::ShiftBar;
 use web::texts::Language;
 
-use crate::atomic_file::replace_file;
 use crate::settings::{FiscalPort, TillNodeSettings};
 
 use keys::StoredKeys;

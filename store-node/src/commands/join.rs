@@ -3,7 +3,7 @@
 
 use std::fs::{self, OpenOptions};
 use std::io::{IsTerminal, Write};
-use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::net::TcpListener;
 use std::path::Path;
 
 use anyhow::Context;
@@ -124,8 +124,7 @@ pub(super) async fn run(JoinArgs { code, listen, release_key }: JoinArgs) -> any
         TcpListener::bind(&listen)
             .with_context(|| format!("cannot listen on \"{listen}\"; choose another address with --listen"))?;
     }
-    let host = listen.parse().map_or(Ipv4Addr::UNSPECIFIED.into(), |address: SocketAddr| address.ip());
-    let touch = first_run::touch_section(SocketAddr::new(host, first_run::TOUCH_PORT))?;
+    let touch = first_run::touch_section(first_run::touch_address(listen.parse().ok()))?;
     pin_release_key(release_key)?;
     let file = OpenOptions::new().write(true).create_new(true).open(FILE_IN_FOLDER);
     let file = file.with_context(|| format!("cannot write {FILE_IN_FOLDER} in this folder"))?;
@@ -179,7 +178,7 @@ async fn join_again(machine: &JoinedMachine, code: &JoinCode, introduction: &Int
         None => nodes::store_folder(&own.data, &machine.store),
     };
     enrol(&url, !code.server.is_encrypted, token, me, &folder.join(trust::FOLDER)).await?;
-    Ok(machine::atomic_file::replace_private_file(&std::path::absolute(FILE_IN_FOLDER)?, moved.as_bytes())?)
+    Ok(runtime::atomic_file::replace_private_file(&std::path::absolute(FILE_IN_FOLDER)?, moved.as_bytes())?)
 }
 
 /// Writes the settings, and then enrols.

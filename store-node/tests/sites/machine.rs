@@ -176,3 +176,10 @@ impl Browser {
 pub(crate) fn password_in(page: &Answer) -> String {
     between(&page.body, "shown only now: ", "<").trim().to_owned()
 }
+
+#[test]
+fn the_touch_port_of_a_joined_machine_follows_the_port_that_it_listens_on() {
+    let touch = |listen: &str| machine::settings::first_run::touch_address(listen.parse().ok()).to_string();
+    let found = ["", "0.0.0.0:7800", "127.0.0.1:9000", "127.0.0.1:65500"].map(touch);
+    assert_eq!(found, ["0.0.0.0:7900", "0.0.0.0:7900", "127.0.0.1:9100", "127.0.0.1:7900"]);
+}

@@ -19,7 +19,7 @@ use super::{BackupsPage, BackupsState, KEY, PATH, PLACE};
 use crate::disk;
 use crate::repository::BackupPlace;
 use crate::schedule::BackupSchedule;
-use crate::scheduler::{BackupScheduler, BackupTarget, Rehearsal, SETTING};
+use crate::scheduler::{BackupScheduler, BackupTarget, Rehearsal, RehearsalOutcome, SETTING};
 
 /// A longer backup goes on without the visitor.
 const BACKUP_AWAITED: Duration = Duration::from_secs(20);
@@ -62,8 +62,10 @@ pub(super) fn leaves_machine(scheduler: &BackupScheduler, target: &BackupTarget)
 fn describe_rehearsal(page: &BackupsPage, Rehearsal { at_ms, outcome }: Rehearsal) -> String {
     let l10n = &page.l10n;
     let outcome = match outcome {
-        Ok(backup_ms) => l10n.tr_with("rehearsal-whole", [("time", l10n.time(backup_ms, &page.clock).into())]),
-        Err(why) => why,
+        RehearsalOutcome::Whole { backup_ms } => {
+            l10n.tr_with("rehearsal-whole", [("time", l10n.time(backup_ms, &page.clock).into())])
+        }
+        RehearsalOutcome::Failed { reason } => reason,
     };
     format!("{}: {outcome}", l10n.time(at_ms, &page.clock))
 }

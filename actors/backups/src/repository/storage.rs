@@ -1,17 +1,18 @@
 //! Stores whole files under names, in a folder or in a bucket.
 
-use std::fs::{self, File};
-use std::io::{self, Write};
+use std::fs;
+use std::io;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
-use runtime::disk::{Disk, SCARCE_PERCENT};
+use runtime::atomic_file::replace_private_file;
+use runtime::disk::Disk;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tokio::task::spawn_blocking;
 
 use super::s3::{S3Bucket, S3Folder};
-use crate::copying::create_private;
+use crate::copying::make_private_folder;
 
 /// No file of a repository is larger.
 pub(super) const OBJECT_BYTES_MAX: usize = 80 << 20;
@@ -134,22 +135,12 @@ fn unless_missing<T>(result: io::Result<T>, path: &Path) -> anyhow::Result<Optio
 fn write_durably(folder: &Path, path: &str, bytes: &[u8]) -> anyhow::Result<()> {
     // Backups often share a disk with a till, which stops selling when that is full.
     let place = folder.parent().unwrap_or(folder);
-    let space = Disk::of(place).space().filter(|space| space.total > 0);
-    let is_full = space.is_some_and(|space| (space.used + bytes.len() as u64) * 100 / space.total >= SCARCE_PERCENT);
-    ensure!(!is_full, "the disk of {} has no room for another backup", place.display());
+    let has_room = Disk::of(place).has_room_for(bytes.len() as u64);
+    ensure!(has_room, "the disk of {} has no room for another backup", place.display());
 
-    let unfinished = folder.join("unfinished.new");
     let target = folder.join(path);
-    let subfolder = target.parent().unwrap_or(folder);
-    let mut file = create_private(&unfinished)?;
-    let written = (|| {
-        file.write_all(bytes)?;
-        file.sync_all()?;
-        fs::create_dir_all(subfolder)?;
-        fs::rename(&unfinished, &target)?;
-        File::open(subfolder)?.sync_all()
-    })();
-    written.with_context(|| format!("{} cannot be written", target.display()))
+    make_private_folder(target.parent().unwrap_or(folder))?;
+    replace_private_file(&target, bytes).with_context(|| format!("{} cannot be written", target.display()))
 }
 
 fn list_folder(folder: &Path) -> anyhow::Result<Vec<StoredObject>> {

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::Context;
-use runtime::disk::{Disk, SCARCE_PERCENT};
+use runtime::disk::Disk;
 use serde::de::DeserializeOwned;
 use tokio::task::spawn_blocking;
 
@@ -125,9 +125,7 @@ impl Repository {
 
 /// A rehearsal must not fill the disk of a till that sells.
 fn require_room(folder: &Path, bytes: u64) -> anyhow::Result<()> {
-    let space = Disk::of(folder).space().filter(|space| space.total > 0);
-    let has_room =
-        space.is_none_or(|space| space.used.saturating_add(bytes) / space.total.div_ceil(100) < SCARCE_PERCENT);
+    let has_room = Disk::of(folder).has_room_for(bytes);
     anyhow::ensure!(has_room, "the disk of {} has no room for {} MB", folder.display(), bytes.div_ceil(1_000_000));
     Ok(())
 }

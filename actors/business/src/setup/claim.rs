@@ -1,11 +1,14 @@
 //! The page behind the one-time link, where the owner chooses a name and a password.
 
-use actix_web::http::header;
+use actix_web::dev::Payload;
+use actix_web::error::InternalError;
+use actix_web::http::{Method, header};
 use actix_web::web::{Data, Query};
-use actix_web::{HttpRequest, HttpResponse};
+use actix_web::{FromRequest, HttpRequest, HttpResponse};
 use askama::Template;
 use domain::require;
 use domain::validation::{ValidationError, check_text};
+use futures_util::future::LocalBoxFuture;
 use web::address::with_query;
 use web::authentication::Authenticator;
 use web::body::FormBody;
@@ -35,23 +38,42 @@ impl ClaimTemplate<'_> {
     }
 }
 
-pub(super) fn form_of(request: &HttpRequest, values: FormData) -> FormState {
-    FormState::new(Localizer::new(SetupState::texts(), Language::of(request)), values)
+/// Holds the query or the form of a visitor who has the link's key. Any other visitor is told that the link is dead.
+pub(super) struct LinkForm(pub(super) FormState);
+
+impl FromRequest for LinkForm {
+    type Error = actix_web::Error;
+    type Future = LocalBoxFuture<'static, actix_web::Result<LinkForm>>;
+
+    fn from_request(request: &HttpRequest, payload: &mut Payload) -> Self::Future {
+        let request = request.clone();
+        let mut payload = payload.take();
+        Box::pin(async move {
+            let values = match *request.method() {
+                Method::POST => FormBody::<FormData>::from_request(&request, &mut payload).await?.0,
+                _ => Query::<FormData>::extract(&request).await?.0,
+            };
+            let form = FormState::new(Localizer::new(SetupState::texts(), Language::of(&request)), values);
+            if !Data::<SetupState>::extract(&request).await?.first_run.is_key(form.value("key")) {
+                return Err(InternalError::from_response("the link is dead", render_dead_link(&form)?).into());
+            }
+            Ok(LinkForm(form))
+        })
+    }
 }
 
 fn render(form: &FormState) -> HttpResult {
     Ok(form.with_status(render_step(&form.l10n, None, None, &ClaimTemplate { form, is_link_valid: true })?))
 }
 
-pub(super) fn render_dead_link(form: &FormState) -> HttpResult {
+fn render_dead_link(form: &FormState) -> HttpResult {
     let mut page = render_step(&form.l10n, None, None, &ClaimTemplate { form, is_link_valid: false })?;
     *page.status_mut() = actix_web::http::StatusCode::FORBIDDEN;
     Ok(page)
 }
 
-pub(super) async fn page(request: HttpRequest, setup: Data<SetupState>, Query(query): Query<FormData>) -> HttpResult {
-    let form = form_of(&request, query);
-    if setup.first_run.is_key(form.value("key")) { render(&form) } else { render_dead_link(&form) }
+pub(super) async fn page(LinkForm(form): LinkForm) -> HttpResult {
+    render(&form)
 }
 
 fn read_owner(form: &FormState) -> Result<OwnerCredentials, ValidationError> {
@@ -72,13 +94,9 @@ pub(super) async fn save(
     request: HttpRequest,
     setup: Data<SetupState>,
     authenticator: Data<Authenticator>,
-    FormBody(sent): FormBody<FormData>,
+    LinkForm(form): LinkForm,
 ) -> HttpResult {
-    let form = form_of(&request, sent);
     let key = form.value("key");
-    if !setup.first_run.is_key(key) {
-        return render_dead_link(&form);
-    }
     let OwnerCredentials { name, password } = match read_owner(&form) {
         Ok(owner) => owner,
         Err(invalid) => return render(&FormState { error: Some(FormError::Field(invalid)), ..form }),

@@ -1,14 +1,12 @@
 //! The other way from the one-time link: the owner names the backups of a lost machine, and this one takes its place.
 
-use actix_web::HttpRequest;
 use actix_web::http::header::{HeaderValue, REFRESH};
-use actix_web::web::{Data, Query};
+use actix_web::web::Data;
 use askama::Template;
 use chrono::NaiveDateTime;
 use domain::validation::ValidationError;
 use domain::{require, validation_error};
 use runtime::clock::Clock;
-use web::body::FormBody;
 use web::console::{self, WizardFrame};
 use web::forms::FormData;
 use web::http_error::HttpResult;
@@ -16,7 +14,7 @@ use web::page_layout::redirect;
 use web::texts::Localizer;
 
 use super::SetupState;
-use super::claim::{form_of, render_dead_link};
+use super::claim::LinkForm;
 use crate::settings::form::{FormError, FormState};
 
 pub(super) const PATH: &str = "/start/restore";
@@ -134,12 +132,7 @@ fn render_form(form: &FormState) -> HttpResult {
     Ok(form.with_status(render(&RestoreTemplate { form, status: None, is_fetched: false })?))
 }
 
-pub(super) async fn page(request: HttpRequest, setup: Data<SetupState>, Query(query): Query<FormData>) -> HttpResult {
-    let mut form = form_of(&request, query);
-    if !setup.first_run.is_key(form.value("key")) {
-        return render_dead_link(&form);
-    }
-
+pub(super) async fn page(setup: Data<SetupState>, LinkForm(mut form): LinkForm) -> HttpResult {
     let l10n = &form.l10n;
     let progress = setup.first_run.restore_progress();
     let (status, refresh) = match progress.clone() {
@@ -160,19 +153,10 @@ pub(super) async fn page(request: HttpRequest, setup: Data<SetupState>, Query(qu
     Ok(page)
 }
 
-pub(super) async fn save(
-    request: HttpRequest,
-    setup: Data<SetupState>,
-    FormBody(sent): FormBody<FormData>,
-) -> HttpResult {
-    let form = form_of(&request, sent);
-    let key = form.value("key");
-    if !setup.first_run.is_key(key) {
-        return render_dead_link(&form);
-    }
+pub(super) async fn save(setup: Data<SetupState>, LinkForm(form): LinkForm) -> HttpResult {
     match RestoreRequest::read(&form) {
         Ok(asked) => setup.first_run.ask_to_restore(asked),
         Err(invalid) => return render_form(&FormState { error: Some(FormError::Field(invalid)), ..form }),
     }
-    Ok(redirect(&web::address::with_query(PATH, [("key", key)])))
+    Ok(redirect(&web::address::with_query(PATH, [("key", form.value("key"))])))
 }

@@ -31,6 +31,13 @@ pub struct DiskSpace {
     pub total: u64,
 }
 
+impl DiskSpace {
+    /// Says how full it is, in whole per cent, once `added` bytes are written and `freed` bytes are deleted.
+    pub fn percent_after(self, added: u64, freed: u64) -> u64 {
+        self.used.saturating_add(added).saturating_sub(freed).saturating_mul(100) / self.total.max(1)
+    }
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FreeSpace {
     Enough,
@@ -117,10 +124,15 @@ impl Disk {
         probe().ok()
     }
 
+    /// Whether so many more bytes leave it below [`SCARCE_PERCENT`]. A disk that cannot be measured has room.
+    pub fn has_room_for(&self, bytes: u64) -> bool {
+        self.space().is_none_or(|space| space.total == 0 || space.percent_after(bytes, 0) < SCARCE_PERCENT)
+    }
+
     fn measure(&self) -> FreeSpace {
         let Some(probe) = &self.probe else { return FreeSpace::Enough };
         match probe() {
-            Ok(DiskSpace { used, total }) => match used.saturating_mul(100) / total.max(1) {
+            Ok(space) => match space.percent_after(0, 0) {
                 percent if percent >= FULL_PERCENT => FreeSpace::None { percent },
                 percent if percent >= SCARCE_PERCENT => FreeSpace::Scarce { percent },
                 _ => FreeSpace::Enough,

@@ -18,6 +18,7 @@
 
 pub mod actor;
 pub mod actor_cell;
+pub mod atomic_file;
 pub mod clock;
 pub mod concerns;
 pub mod dead_letters;

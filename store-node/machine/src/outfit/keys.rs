@@ -7,8 +7,7 @@ use anyhow::Context;
 use devices::access::DeviceOptions;
 use messages::v1::business::{DeviceRecord, TillDevices};
 use messages::v1::machines::DeviceKeys;
-
-use crate::atomic_file::replace_private_file;
+use runtime::atomic_file::replace_private_file;
 
 const FILE: &str = "device-keys.json";
 /// Only these devices have keys, so the file has at most eight entries.

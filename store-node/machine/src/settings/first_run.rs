@@ -42,6 +42,12 @@ pub fn write(listen: Option<SocketAddr>) -> anyhow::Result<()> {
     })
 }
 
+/// A joined machine's touch screens are as far above its `--listen` as in a first run, so two machines can share a host.
+pub fn touch_address(listen: Option<SocketAddr>) -> SocketAddr {
+    let Some(listen) = listen else { return SocketAddr::new(PAGES_ADDRESS.ip(), TOUCH_PORT) };
+    SocketAddr::new(listen.ip(), listen.port().checked_add(TOUCH_PORT_OFFSET - TILLS_PORT_OFFSET).unwrap_or(TOUCH_PORT))
+}
+
 /// Returns the section `[touch]` of a new machine, with the first free port from `first` on.
 pub fn touch_section(first: SocketAddr) -> anyhow::Result<String> {
     let listen = bind_from(first)?.local_addr()?;

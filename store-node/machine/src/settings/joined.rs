@@ -7,10 +7,10 @@ use domain::ids::{StoreId, TillId};
 use messages::v1::business::Directory;
 use messages::v1::licence::Product;
 use program::settings::{self, SettingsError};
+use runtime::atomic_file::replace_file;
 use serde::Deserialize;
 
 use super::StoreSettings;
-use crate::atomic_file::replace_file;
 use crate::nodes;
 
 /// The file is in the store's folder. The product decides which databases a node opens, so it must be known before any

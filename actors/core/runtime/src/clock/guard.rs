@@ -2,8 +2,8 @@
 //!
 //! A machine has one clock, so a process has one guard for all its nodes.
 
-use std::fs::{self, File};
-use std::io::{self, Write};
+use std::fs;
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
@@ -14,6 +14,7 @@ use nix::sys::time::TimeValLike;
 use nix::time::{ClockId, clock_gettime};
 
 use super::trust::{ClockTrust, Interval};
+use crate::atomic_file::replace_file;
 use crate::concerns::Concern;
 use crate::node::Tree;
 use crate::periodic_task::PeriodicTask;
@@ -122,11 +123,7 @@ impl ClockGuard {
         if saved.is_some_and(|saved| !trust.differs_from(saved)) {
             return Ok(());
         }
-        let unfinished = self.file.with_extension("new");
-        let mut file = File::create(&unfinished)?;
-        file.write_all(&serde_json::to_vec(&trust)?)?;
-        file.sync_all()?;
-        fs::rename(unfinished, &self.file)?;
+        replace_file(&self.file, &serde_json::to_vec(&trust)?)?;
         *saved = Some(trust);
         Ok(())
     }
