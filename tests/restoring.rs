@@ -9,6 +9,7 @@ mod checks;
 mod company;
 mod counter;
 mod deposits;
+mod gaps;
 mod history;
 mod online;
 mod people;

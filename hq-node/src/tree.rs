@@ -24,6 +24,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use backoffice::answers::TradeAnswers;
+use backoffice::copies::LedgerCopies;
 use backoffice::ledger::TradeLedger;
 use backoffice::now::TradeNow;
 use business::records::BusinessRecords;
@@ -187,7 +188,7 @@ fn links(
     let build = context.downlinks(DownlinkSettings::new(me()).datasets(&SERVER_DATASETS), admit);
     let cluster = deps.cluster.clone();
     let downlinks = ChildSpec::of("link/down", "downlinks", move || {
-        let downlinks = build().with_intake(intake.clone());
+        let downlinks = build().with_intake(intake.clone()).copies_from(Arc::new(LedgerCopies));
         match &cluster {
             Some(cluster) => downlinks.with_remote_sessions(Arc::new(GatewayProbe(cluster.clone()))),
             None => downlinks,

@@ -48,6 +48,7 @@ impl MigratorTrait for TillMigrator {
             till::m20261126_till::Migration::boxed(),
             link::m20261128_recovery::Migration::boxed(),
             till::m20261227_compact_till::Migration::boxed(),
+            link::m20270103_gaps::Migration::boxed(),
         ]
     }
 }
@@ -128,6 +129,8 @@ impl MigratorTrait for ServerMigrator {
             dispatch::m20270102_plain_packs::Migration::boxed(),
             receipt_index::m20270102_packed_postings::Migration::boxed(),
             stock::m20270102_stock_sales_packs::Migration::boxed(),
+            link::m20270103_gaps::Migration::boxed(),
+            trade::m20270103_shift_notes::Migration::boxed(),
         ]
     }
 }

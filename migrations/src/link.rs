@@ -4,7 +4,9 @@ pub(crate) mod m20261125_link;
 pub(crate) mod m20261128_identity;
 pub(crate) mod m20261128_recovery;
 pub(crate) mod m20261227_revocations;
+pub(crate) mod m20270103_gaps;
 
+pub mod copy_progress;
 pub mod dataset_head;
 pub mod dataset_row;
 pub mod document_block;

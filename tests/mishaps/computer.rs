@@ -125,6 +125,11 @@ impl ShopComputer {
 
     /// Sells milk for cash, and returns the receipt as the head office has it.
     pub(super) async fn sell(&mut self, number: u64) -> Value {
+        self.scan_milk().await;
+        self.take_cash(number).await
+    }
+
+    pub(super) async fn scan_milk(&mut self) {
         let till = self.terminal();
         till.shows(" SALE ").await;
         loop {
@@ -133,6 +138,10 @@ impl ShopComputer {
                 break;
             }
         }
+    }
+
+    pub(super) async fn take_cash(&mut self, number: u64) -> Value {
+        let till = self.terminal();
         till.pay(CASH).await;
         till.closed(number).await;
         self.receipt(number).await

@@ -86,8 +86,13 @@ fn a_new_computer_sells_again_from_a_bucket_by_pages_alone() {
 
         new.terminal().shows(" SALE ").await;
         assert_eq!([new.receipt(1).await, new.receipt(2).await], [first, second]);
-        new.sell(3).await;
+        // The lost computer may have sold more after its last backup.
+        new.scan_milk().await;
         let owner = new.owner().await;
+        let audit = shows(&owner, "/api/v1/reports/audit?kind=receipt_missing", "\"3-").await;
+        let last_skipped: u64 = between(&audit, "\"3-", "\"").parse().unwrap();
+        assert!(last_skipped > 1_000, "{audit}");
+        new.take_cash(last_skipped + 1).await;
         back_up(&owner).await;
         assert_eq!(owner.json("/api/v1/backups").await["backups"].as_array().unwrap().len(), 3);
     });
@@ -176,8 +181,16 @@ fn old_backups_take_their_packs_with_them_and_leave_the_newest_whole() {
             .await
             .submit("/backups", &[&schedule[..2], &[("keep_last", "2"), ("keep_days", "0")]].concat())
             .await;
+        // A snapshot that is listed and cannot be fetched keeps its packs, although no other one names them.
+        let repository = files_in(&shop.path("data/backups")).remove(0);
+        let snapshot = files_in(&repository.join("snapshots")).remove(0);
+        let packs = files_in(&repository.join("packs"));
+        fs::rename(&snapshot, shop.path("snapshot")).unwrap();
+        std::os::unix::fs::symlink("nowhere", &snapshot).unwrap();
         shop.start(Some("+365d"));
         back_up(&shop.owner().await).await;
+        assert!(packs.iter().all(|pack| pack.exists()), "{packs:?}");
+        fs::rename(shop.path("snapshot"), &snapshot).unwrap();
         shop.start(Some("+15h"));
         shop.sell(4).await;
         back_up(&shop.owner().await).await;

@@ -85,6 +85,18 @@ fn a_revoked_till_stops_selling_and_its_shift_and_lost_receipts_are_reported() {
         let missing = company.office().json("/api/v1/backups").await["restores"][0]["missing_receipts"].take();
         assert_eq!(missing, json!([{ "till": "S1/1", "first": 1, "last": 1 }]));
         assert!(company.office().page("/backups").await.contains("Receipts that have not come back"));
+
+        // A till of an earlier release would give the number to another receipt. This one is damaged too.
+        let file = format!("sqlite://{}", company.path("hq/hq.sqlite").display());
+        let database = sea_orm::Database::connect(file).await.unwrap();
+        let insert = "INSERT INTO receipt (uid, store, till, sequence, business_day, hour, kind, total, at_ms, body, shift) \
+                      VALUES (randomblob(16), 'S1', 1, 1, '2026-01-01', 0, 'sale', 0, 0, x'00', 1)";
+        db::scratch::run(&database, insert, []).await.unwrap();
+        database.close().await.unwrap();
+        assert_eq!(company.office().json("/api/v1/backups").await["restores"][0]["missing_receipts"], missing);
+        company.command("hq", &["backup", "later"]);
+        let refusal = output_of(Command::new(binary("hq-node")).args(["backup", "verify"]).arg(company.path("later")));
+        assert!(refusal.unwrap_err().message.contains("hq.sqlite has damaged receipts: 1"));
         company.close().await;
     });
 }

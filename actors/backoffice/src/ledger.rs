@@ -41,7 +41,7 @@ pub struct TradeLedger {
 }
 
 impl TradeLedger {
-    /// With `relay` every applied document is appended to the outbox in the same transaction.
+    /// With `relay` every document that is not parked is appended to the outbox in the same transaction.
     pub fn new(relay: bool) -> TradeLedger {
         TradeLedger { relay, last_zone: watch::Sender::default() }
     }
@@ -84,9 +84,11 @@ impl TradeLedger {
 
         batch.write(transaction, tills).await?;
         if self.relay {
-            let applied = documents.iter().zip(&outcomes).filter(|(_, outcome)| **outcome == ApplyOutcome::Applied);
-            let applied: Vec<&ReceivedDocument> = applied.map(|(received, _)| &**received).collect();
-            link::outbox::relay(transaction, &applied).await?;
+            // A duplicate has a new place in its till's chain, and the node above may lack what it repeats.
+            let is_taken = |outcome: &ApplyOutcome| matches!(outcome, ApplyOutcome::Applied | ApplyOutcome::Duplicate);
+            let taken = documents.iter().zip(&outcomes).filter(|(_, outcome)| is_taken(outcome));
+            let taken: Vec<&ReceivedDocument> = taken.map(|(received, _)| &**received).collect();
+            link::outbox::relay(transaction, &taken).await?;
         }
         Ok(outcomes)
     }
@@ -103,7 +105,7 @@ impl TradeLedger {
         if let Err(invalid) = check_origin(document, &received.origin) {
             return Ok(ApplyOutcome::Park { reason: invalid.to_string() });
         }
-        if let Some(receipt) = known::receipt_of(document) {
+        if let Some(receipt) = document.receipt() {
             match check_receipt(document, receipt).and_then(|()| known.register(receipt)) {
                 Err(invalid) => return Ok(ApplyOutcome::Park { reason: invalid.to_string() }),
                 Ok(ReceiptArrival::Duplicate) => return Ok(ApplyOutcome::Duplicate),

@@ -15,6 +15,7 @@
 pub mod abandoned_shifts;
 pub mod answers;
 pub mod commands;
+pub mod copies;
 pub mod customers;
 pub mod days;
 pub mod find_receipt;

@@ -84,6 +84,12 @@ async fn back_up(machine: &BackupMachine, to: &Path, postgres: PostgresHandling)
 /// `backup` is how the operator has named what is in `folder`.
 async fn verify(folder: &Path, backup: &Path) -> anyhow::Result<String> {
     let verified = manifest::verify(folder).await?;
+    let damaged = manifest::damaged_receipts(folder, &verified).await?.join("; ");
+    anyhow::ensure!(
+        damaged.is_empty(),
+        "{} can be restored, but {damaged}. They were damaged before this backup was made; an earlier one may have them whole",
+        backup.display()
+    );
     let about = match &verified.label {
         Some(label) => format!("of \"{}\" from {}", label.names(), time(label.at_ms)),
         None => "of an earlier release, which wrote no hashes; sizes and databases were checked".to_owned(),

@@ -136,6 +136,22 @@ pub(crate) async fn verify(backup: &Path) -> anyhow::Result<VerifiedBackup> {
     checked.await.with_context(|| format!("{} is not a whole backup", backup.display()))
 }
 
+/// A receipt may have been damaged before it was copied, and then the file's hash is right. Returns a sentence for each
+/// database that has such receipts.
+pub(crate) async fn damaged_receipts(backup: &Path, verified: &VerifiedBackup) -> anyhow::Result<Vec<String>> {
+    let mut findings = Vec::new();
+    for file in verified.files.iter().filter(|file| is_database(file)) {
+        let database = open_to_read(&Location::File(backup.join(file))).await?;
+        // Only some of the databases have that table.
+        if trade::receipts::exist(&database).await.unwrap_or(false) {
+            let count = trade::receipts::count_damaged(&database).await?;
+            findings.extend((count > 0).then(|| format!("{} has damaged receipts: {count}", file.display())));
+        }
+        database.close().await?;
+    }
+    Ok(findings)
+}
+
 fn verify_files(backup: &Path) -> anyhow::Result<VerifiedBackup> {
     let list = fs::read_to_string(backup.join(LIST_FILE)).with_context(|| format!("it has no file {LIST_FILE}"))?;
     let mut files = Vec::new();

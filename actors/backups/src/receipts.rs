@@ -2,17 +2,33 @@
 
 use std::collections::BTreeMap;
 
+use db::database::Database;
 use db::{Executor, node_settings};
+use domain::ids::{ReceiptId, TillAddress};
+use domain::numbers::NumberSet;
 use schemars::JsonSchema;
 use sea_orm::DbErr;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
+use trade::receipts::{self, NumberRun};
+use trade::stores::last_receipts;
 
-const SETTING: &str = "restore_receipts";
+const SETTING: &str = "restore_awaited";
+/// Data format 3 has only the number of each till's last receipt, by the till's name.
+const FORMAT_3_SETTING: &str = "restore_receipts";
+/// If the backup cannot be read here, as a dump of PostgreSQL cannot, so many receipts of each till are compared.
+const COMPARED_MAX: i64 = 50_000;
 
-/// The number of each till's last receipt, by the till's name.
-pub(crate) type LastReceipts = BTreeMap<String, i64>;
+/// The replaced database had these receipts, and the backup has not.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct AwaitedReceipts {
+    till: String,
+    first: i64,
+    last: i64,
+    /// A till that was set back too may give the same numbers to other receipts.
+    last_id: Option<ReceiptId>,
+}
 
-#[derive(Serialize, JsonSchema)]
+#[derive(Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub(crate) struct MissingReceipts {
     pub(crate) till: String,
@@ -20,36 +36,75 @@ pub(crate) struct MissingReceipts {
     pub(crate) last: i64,
 }
 
-async fn stored(db: &dyn Executor) -> Result<LastReceipts, DbErr> {
-    let found = trade::stores::last_receipts(db).await?;
-    Ok(found.into_iter().map(|(till, last)| (till.to_string(), last)).collect())
-}
-
-/// Raises the numbers of `known` to those of `more`.
-pub(crate) fn merge(known: &mut LastReceipts, more: LastReceipts) {
-    for (till, last) in more {
-        known.entry(till).and_modify(|known| *known = last.max(*known)).or_insert(last);
+/// Lists what `replaced` has or still awaits beyond `backup`.
+pub(crate) async fn beyond_backup(
+    replaced: &dyn Executor,
+    backup: Option<&dyn Executor>,
+) -> Result<Vec<AwaitedReceipts>, DbErr> {
+    let in_backup = match backup {
+        Some(backup) => last_receipts(backup).await.ok(),
+        None => None,
+    };
+    let mut awaited = stored_list(replaced).await.unwrap_or_default();
+    for (till, last) in last_receipts(replaced).await? {
+        let kept = in_backup.as_ref().map_or(last - COMPARED_MAX, |lasts| lasts.get(&till).copied().unwrap_or(0));
+        for NumberRun { first, last } in receipts::runs(replaced, &till, NumberRun { first: kept + 1, last }).await? {
+            let last_id = receipts::uid_of(replaced, &till, last).await?.map(ReceiptId);
+            awaited.push(AwaitedReceipts { till: till.to_string(), first, last, last_id });
+        }
     }
+    Ok(awaited)
 }
 
-/// Returns the last receipts that a database has or still awaits, as far as it can be read.
-pub(crate) async fn last_known(db: &dyn Executor) -> LastReceipts {
-    let mut known = stored(db).await.unwrap_or_default();
-    merge(&mut known, node_settings::read(db, SETTING).await.unwrap_or_default());
-    known
+pub(crate) async fn await_again(db: &dyn Executor, awaited: &[AwaitedReceipts]) -> Result<(), DbErr> {
+    node_settings::write(db, FORMAT_3_SETTING, &BTreeMap::<String, i64>::new()).await?;
+    node_settings::write(db, SETTING, &awaited).await
 }
 
-pub(crate) async fn await_again(db: &dyn Executor, known: &LastReceipts) -> Result<(), DbErr> {
-    node_settings::write(db, SETTING, known).await
+async fn stored_list(db: &dyn Executor) -> Result<Vec<AwaitedReceipts>, DbErr> {
+    let mut awaited: Vec<AwaitedReceipts> = node_settings::read(db, SETTING).await?;
+    let of_format_3: BTreeMap<String, i64> = node_settings::read(db, FORMAT_3_SETTING).await?;
+    let stored = last_receipts(db).await?;
+    for (till, last) in of_format_3 {
+        let first = TillAddress::parse(&till).and_then(|address| stored.get(&address)).unwrap_or(&0) + 1;
+        awaited.extend((first <= last).then_some(AwaitedReceipts { till, first, last, last_id: None }));
+    }
+    Ok(awaited)
 }
 
-pub(crate) async fn missing(db: &dyn Executor) -> Result<Vec<MissingReceipts>, DbErr> {
-    let awaited: LastReceipts = node_settings::read(db, SETTING).await?;
-    let stored = stored(db).await?;
-    let gaps = awaited.into_iter().map(|(till, last)| MissingReceipts {
-        first: stored.get(&till).unwrap_or(&0) + 1,
-        till,
-        last,
-    });
-    Ok(gaps.filter(|gap| gap.first <= gap.last).collect())
+/// It forgets the receipts that have come back, so that they are compared only once.
+pub(crate) async fn missing(database: &Database) -> Result<Vec<MissingReceipts>, DbErr> {
+    let awaited = stored_list(&database.reader).await?;
+    let mut still_awaited = Vec::new();
+    let mut by_till: BTreeMap<&str, NumberSet> = BTreeMap::new();
+    for receipts in &awaited {
+        let absent = absent_numbers(&database.reader, receipts).await?;
+        still_awaited.extend((!absent.is_empty()).then(|| receipts.clone()));
+        for (first, last) in absent {
+            by_till.entry(&receipts.till).or_default().insert_all(first, last);
+        }
+    }
+    if still_awaited != awaited {
+        await_again(&database.writer, &still_awaited).await?;
+    }
+
+    let mut missing = Vec::new();
+    for (till, numbers) in by_till {
+        missing.extend(numbers.ranges().map(|(first, last)| MissingReceipts { till: till.to_owned(), first, last }));
+    }
+    Ok(missing)
+}
+
+async fn absent_numbers(db: &dyn Executor, awaited: &AwaitedReceipts) -> Result<Vec<(i64, i64)>, DbErr> {
+    let AwaitedReceipts { first, last, last_id, .. } = *awaited;
+    let Some(till) = TillAddress::parse(&awaited.till) else { return Ok(Vec::new()) };
+    let stored_id = receipts::uid_of(db, &till, last).await?.map(ReceiptId);
+    let mut present = NumberSet::below(first);
+    let is_other_receipt = stored_id.zip(last_id).is_some_and(|(stored, awaited)| stored != awaited);
+    if !is_other_receipt {
+        for run in receipts::runs(db, &till, NumberRun { first, last }).await? {
+            present.insert_all(run.first, run.last);
+        }
+    }
+    Ok(present.gaps(last))
 }

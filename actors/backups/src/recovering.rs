@@ -77,7 +77,7 @@ impl RecoveryRunner {
         let actions = RestoreNotice::actions(&self.notice_file)?.filter(|action| is_own && action.at_ms > pruned_to);
         losses::add(&transaction, restore_ms, actions).await?;
         if is_own {
-            receipts::await_again(&transaction, &notice.last_receipts).await?;
+            receipts::await_again(&transaction, &notice.awaited_receipts).await?;
         }
 
         let logged = LogColumns {

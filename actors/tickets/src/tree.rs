@@ -100,9 +100,11 @@ pub fn register(context: &mut NodeContext, database: Database) -> Result<TicketS
 fn take_part_in_restores(context: &NodeContext, venue: &WriterHandle<Venue>) {
     let to_io_error = |refusal: TicketError| std::io::Error::other(refusal.code());
     let handle = venue.clone();
+    let database = context.database.clone();
     context.restore_steps.prepare(recovery::REDO, async move || {
-        let prepared = handle.run(|venue, now| {
-            venue.restored(Clock::system().now_ms().unsigned_abs(), now);
+        let jump = db::counters::last_jump(&database.reader).await?;
+        let prepared = handle.run(move |venue, now| {
+            venue.restored(Clock::system().now_ms().unsigned_abs(), jump, now);
             Ok(())
         });
         Ok(prepared.await.map_err(to_io_error)?)

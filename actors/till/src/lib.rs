@@ -8,7 +8,7 @@
 //! - TL-1 What is not committed has not happened: no answer, no paper, no drawer before the commit.
 //! - TL-2 One payment makes one fiscal document. The device's state is journalled before every request; after a lost
 //!   answer or a crash the device is asked what happened, and nothing is repeated blindly.
-//! - TL-3 Receipt numbers have no gaps and are never reused; a cancelled receipt uses up its number.
+//! - TL-3 Receipt numbers are never reused, and have no gaps until data is lost; a cancelled receipt uses up its number.
 //! - TL-4 The journal is append-only, each entry chained to the one before; the open receipt is rebuilt from it.
 //!   Expired entries are removed only from its beginning.
 //! - TL-5 A commit with an unknown outcome stops the actor; its replacement finds out from the database.
@@ -39,6 +39,7 @@ mod buyer;
 pub mod catalogue;
 mod changing;
 mod commands;
+mod copies;
 mod correction;
 mod counter;
 mod credit;
@@ -97,6 +98,7 @@ mod view;
 mod whole;
 mod wire;
 
+pub use copies::TillCopies;
 pub use counter::light::FiscalLight;
 pub use online::{MakeOnlineReceipt, OnlineReceiptError, TendOnlineShift};
 pub use participants::TellEnds;

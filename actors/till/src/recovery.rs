@@ -3,7 +3,7 @@
 //!
 //! Invariants (see also TL-9):
 //! - TL-10 A receipt that only the fiscal device has keeps its number: it is listed as missing, and numbering continues
-//!   after it.
+//!   after it. Where no device can tell what was lost, the numbers jump.
 
 use std::time::Duration;
 
@@ -61,6 +61,9 @@ async fn restore_documents(transaction: &DatabaseTransaction, documents: &[Recei
     for received in documents {
         let document = Document::from_body(received.type_id, &received.body)
             .map_err(|error| DbErr::Custom(format!("document {} of this till: {error}", received.origin.sequence)))?;
+        if is_known(transaction, &state, received, &document).await? {
+            continue;
+        }
         recovered.documents += 1;
         let status = &mut state.status;
         // An operation that is pending in an old backup was finished after the backup was made.
@@ -98,18 +101,34 @@ async fn restore_documents(transaction: &DatabaseTransaction, documents: &[Recei
             }
             Document::AuditNoted(_) => {}
         }
+        // The next document may be a copy of this one.
+        writes.flush().await?;
     }
-    writes.flush().await?;
 
     if recovered.fiscal.is_none() {
         recovered.fiscal = store::last_fiscal(transaction).await?;
     }
-    if recovered == RecoveredDocuments::default() {
+    let is_new_till = recovered == RecoveredDocuments::default() && store::last_ended(transaction).await?.is_none();
+    if is_new_till {
         return Ok(());
     }
     store::write_state(&mut writes, &state).await?;
     store::save_recovered(&mut writes, &recovered).await?;
     writes.flush().await
+}
+
+/// After a gap, the same receipt or cash movement may come once more.
+async fn is_known(
+    transaction: &DatabaseTransaction,
+    state: &PersistedState,
+    received: &ReceivedDocument,
+    document: &Document,
+) -> Result<bool, DbErr> {
+    if let Some(receipt) = document.receipt() {
+        return Ok(store::ended(transaction, receipt.uid).await?.is_some());
+    }
+    let is_from_before_backup = state.latest_ms.is_some_and(|latest_ms| received.created_ms <= latest_ms);
+    Ok(matches!(document, Document::CashMoved(_)) && received.origin.is_copy() && is_from_before_backup)
 }
 
 async fn restore_receipt(
@@ -243,11 +262,23 @@ async fn record_missing(
         let reason = "the memory of the till was lost; compare its last receipts with the registrar's cabinet";
         loss_note(till_state, String::new(), reason.to_owned(), None)
     });
-    let documents = documents.chain(unchecked).collect();
+    let is_unknown = missing.is_incomplete || !devices.fiscal.is_present();
+    let skipped = if is_unknown { numbers_to_skip(till_state).await? } else { 0 };
+    let jump = is_unknown.then(|| {
+        let reason = "the memory of the till was lost; receipts that it had not sent may have these numbers";
+        loss_note(till_state, format!("{}-{}", first + count, first + count + skipped - 1), reason.to_owned(), None)
+    });
+    let documents = documents.chain(unchecked).chain(jump).collect();
     tracing::warn!(documents = recovered.documents, missing = count, "restored lost documents from the store");
     let shift_closed = missing.shift_closed;
-    let record = JournalRecord::TakenBack { documents: recovered.documents, missing: count, shift_closed };
+    let record = JournalRecord::TakenBack { documents: recovered.documents, missing: count, shift_closed, skipped };
     till_state.commit(TillChanges { documents, ..TillChanges::of(vec![record]) }).await
+}
+
+async fn numbers_to_skip(till_state: &TillState) -> Result<u64, TillError> {
+    let last = store::last_ended(&till_state.database.writer).await.map_err(read_error)?;
+    let lost_ms = last.map_or(0, |last| (till_state.now() - last.receipt.at).num_milliseconds());
+    Ok(db::counters::jump_after(lost_ms).into())
 }
 
 async fn find_missing(

@@ -201,8 +201,8 @@ impl TillStatus {
                     self.finish(begun.operation, *at);
                 }
             }
-            JournalRecord::TakenBack { missing, shift_closed, .. } => {
-                self.next_sequence += missing;
+            JournalRecord::TakenBack { missing, shift_closed, skipped, .. } => {
+                self.next_sequence += missing + skipped;
                 if *shift_closed && self.shift.is_some() {
                     self.close_shift();
                 }

@@ -12,4 +12,6 @@ pub struct Model {
     pub till: i64,
     pub sequence: i64,
     pub chain: Vec<u8>,
+    /// So many copies of its stored documents have arrived besides, which have no place in its chain.
+    pub copies: i64,
 }

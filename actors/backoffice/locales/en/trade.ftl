@@ -87,6 +87,7 @@ word-mark-sold-twice = Marked unit sold twice
 word-promotion-overused = Coupon or promotion used past its limit
 word-dataset-mended = Data repaired on a node
 word-dataset-went-back = This database was restored from a backup
+word-link-gap = Receipts are sent again after a long gap
 parked-title = Parked documents
 parked-note = These documents are stored but could not be applied, so no total includes them. They are retried at each start.
 parked-document = Document

@@ -7,7 +7,6 @@ use db::lookup::LookupSpec;
 use db::{Executor, QueryExt};
 use hashbrown::HashMap;
 use link::incoming::IncomingDocument;
-use messages::v1::document::Document;
 use messages::v1::receipt::Receipt;
 use sea_orm::{DatabaseTransaction, DbBackend, DbErr, Value};
 use uuid::Uuid;
@@ -46,15 +45,6 @@ fn key_of(receipt: &Receipt) -> ReceiptKey {
     }
 }
 
-pub(super) fn receipt_of(document: &Document) -> Option<&Receipt> {
-    match document {
-        Document::ReceiptClosed(receipt) => Some(receipt),
-        Document::ReceiptCancelled(cancelled) => Some(&cancelled.receipt),
-        Document::ReceiptParked(parked) => Some(&parked.receipt),
-        _ => None,
-    }
-}
-
 impl KnownReceipts {
     pub(super) async fn load(
         transaction: &DatabaseTransaction,
@@ -66,7 +56,7 @@ impl KnownReceipts {
         let mut uids = Vec::new();
         let mut days = BTreeSet::new();
         let mut numbers: Vec<Value> = Vec::new();
-        for receipt in batch.iter().filter_map(|document| receipt_of(document.decoded().ok()?)) {
+        for receipt in batch.iter().filter_map(|document| document.decoded().ok()?.receipt()) {
             let ReceiptKey { store, till, sequence } = key_of(receipt);
             uids.push(receipt.uid.0);
             days.insert(receipt.business_day);

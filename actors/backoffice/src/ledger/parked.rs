@@ -75,7 +75,8 @@ pub(super) async fn recalled(
         .order_by_asc(Column::ByReceipt)
         .fetch_all(transaction)
         .await?;
-    if earlier_recalls.iter().any(|known| known.by_receipt == recalled.by.0) {
+    // A sale that its till has set aside has recalled itself, and a copy of its next receipt recalls it once more.
+    if earlier_recalls.iter().any(|known| known.by_receipt == recalled.by.0 || known.by_receipt == known.parked) {
         return Ok(ApplyOutcome::Duplicate);
     }
 

@@ -1,4 +1,4 @@
-//! A store server passes on what it applied, in the same transaction, and nothing else.
+//! A store server passes on what it has taken, in the same transaction.
 
 use backoffice::answers::FindReceiptRpc;
 use link::requests::{LinkRequest, RequestHandler};
@@ -30,7 +30,7 @@ async fn a_store_relays_what_it_applied_and_answers_for_receipts() {
     assert_eq!(apply(&batch, true).await, vec![ApplyOutcome::Applied; 3]);
     assert_eq!(unsent().await, 3);
     assert_eq!(apply(&batch, true).await, vec![ApplyOutcome::Duplicate; 3]);
-    assert_eq!(unsent().await, 3, "a duplicate is not sent again");
+    assert_eq!(unsent().await, 6, "the link has passed them as new in their till's chain, which must stay whole");
 
     let uid = trade()[0].uid.to_string();
     let clock = runtime::clock::Clock::system();

@@ -118,6 +118,7 @@ declared-back = Comes back by itself
 declared-jumps = Numbers that leave a gap
 declared-lost = Must be entered again
 topic-receipts = receipts, shifts and cash movements
+topic-day-corrections = corrections of the days of receipts
 topic-closed-days = closing of business days
 topic-stores = records of stores and tills
 topic-business = business details, taxes and receipt settings

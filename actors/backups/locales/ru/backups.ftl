@@ -118,6 +118,7 @@ declared-back = Возвращается само
 declared-jumps = Номера, в которых будет пропуск
 declared-lost = Нужно ввести заново
 topic-receipts = чеки, смены и движение наличных
+topic-day-corrections = переносы чеков в другой день
 topic-closed-days = закрытие торговых дней
 topic-stores = карточки магазинов и касс
 topic-business = реквизиты, налоги и настройки чека

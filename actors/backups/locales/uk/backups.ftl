@@ -118,6 +118,7 @@ declared-back = Повертається саме
 declared-jumps = Номери, у яких буде пропуск
 declared-lost = Треба ввести знову
 topic-receipts = чеки, зміни та рух готівки
+topic-day-corrections = перенесення чеків в інший день
 topic-closed-days = закриття торгових днів
 topic-stores = картки магазинів і кас
 topic-business = реквізити, податки та налаштування чека

@@ -69,7 +69,7 @@ async fn overview(state: &BackupsState) -> anyhow::Result<BackupOverview> {
             node: server.name.clone(),
             lost: record.count_actions(reader, UndoneOutcome::Lost).await?,
             is_redoing: !losses::waiting_kinds(reader).await?.is_empty(),
-            missing_receipts: receipts::missing(reader).await?,
+            missing_receipts: receipts::missing(&server.database).await?,
             record,
         });
     }

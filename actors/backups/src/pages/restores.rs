@@ -94,7 +94,7 @@ fn actions_table(page: &BackupsPage, server: &RunningServer, actions: &[TrailAct
 }
 
 pub(super) async fn missing_receipts(page: &BackupsPage, server: &RunningServer) -> Result<Option<Section>, DbErr> {
-    let missing = receipts::missing(&server.database.reader).await?;
+    let missing = receipts::missing(&server.database).await?;
     let directory = page.site.directory();
     let table = TableOf::new(page.tr("missing-receipts"), missing.iter().take(ROWS_SHOWN))
         .text(page.tr("missing-till"), |receipts| directory.node_name(&receipts.till))

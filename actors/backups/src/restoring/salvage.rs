@@ -22,7 +22,7 @@ use serde::{Deserialize, Serialize};
 use crate::batches::TrailActionRow;
 use crate::copying::create_private;
 use crate::manifest::open_to_read;
-use crate::receipts::{self, LastReceipts};
+use crate::receipts::{self, AwaitedReceipts};
 
 const ACTIONS_AT_ONCE: u64 = 500;
 /// The command prints this many; the page has all.
@@ -36,7 +36,7 @@ pub(crate) struct RestoreNotice {
     /// The creation time of the replaced database. Its actions mean nothing to another installation.
     pub(crate) created_s: Option<i64>,
     #[serde(default)]
-    pub(crate) last_receipts: LastReceipts,
+    pub(crate) awaited_receipts: Vec<AwaitedReceipts>,
 }
 
 impl RestoreNotice {
@@ -190,17 +190,19 @@ pub(super) async fn write_notice(sources: &SalvageSources<'_>, to: &Path) -> any
     };
 
     let mut is_complete = false;
-    let mut last_receipts = LastReceipts::new();
+    let mut awaited_receipts = Vec::new();
     if let Some(current) = &current {
         let database = open_to_read(sources.current).await?;
         let had_trail = backup_lineage.is_none_or(|backup| backup.key_id.is_some());
         is_complete = salvage.add_trail(&database).await? && had_trail && current.pruned_to_ms <= sources.backup_ms;
-        last_receipts = receipts::last_known(&database).await;
+        let backup = salvage.backup.as_ref().map(|backup| backup as &dyn db::Executor);
+        // The replaced database may be damaged.
+        awaited_receipts = receipts::beyond_backup(&database, backup).await.unwrap_or_default();
         database.close().await?;
         if sources.earlier_notice.exists() {
             let earlier = RestoreNotice::read(sources.earlier_notice)?;
             is_complete &= earlier.is_complete;
-            receipts::merge(&mut last_receipts, earlier.last_receipts);
+            awaited_receipts.extend(earlier.awaited_receipts);
             for action in RestoreNotice::actions(sources.earlier_notice)? {
                 salvage.add(vec![action]).await?;
             }
@@ -211,7 +213,7 @@ pub(super) async fn write_notice(sources: &SalvageSources<'_>, to: &Path) -> any
         backup_ms: Some(sources.backup_ms),
         is_complete,
         created_s: current.map(|lineage| lineage.created_s),
-        last_receipts,
+        awaited_receipts,
     };
     writeln!(salvage.notice, "{}", serde_json::json!(notice))?;
     salvage.notice.into_inner()?.sync_all()?;

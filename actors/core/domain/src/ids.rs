@@ -77,6 +77,14 @@ pub struct TillAddress {
     pub till: TillId,
 }
 
+impl TillAddress {
+    /// Reads what it shows, such as "S0012/3".
+    pub fn parse(name: &str) -> Option<TillAddress> {
+        let (store, till) = name.rsplit_once('/')?;
+        Some(TillAddress { store: StoreId::new(store).ok()?, till: TillId(till.parse().ok()?) })
+    }
+}
+
 /// The chain-wide id of a receipt: a UUIDv7, assigned when the receipt opens.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Display)]
 #[serde(transparent)]

@@ -26,6 +26,11 @@ impl NumberSet {
         });
     }
 
+    /// The inclusive ranges of the numbers in the set.
+    pub fn ranges(&self) -> impl Iterator<Item = (i64, i64)> {
+        self.0.iter().copied()
+    }
+
     /// The inclusive ranges of numbers up to `last` that are not in the set.
     pub fn gaps(&self, last: i64) -> Vec<(i64, i64)> {
         let before = [0].into_iter().chain(self.0.iter().map(|range| range.1));

@@ -4,7 +4,7 @@ use db::{Executor, SelectExt};
 use domain::ids::{StoreId, TillAddress, TillId};
 use futures_util::future::BoxFuture;
 use migrations::link::origin_head;
-use sea_orm::{DatabaseTransaction, DbErr, EntityTrait, QueryOrder};
+use sea_orm::{ColumnTrait, Condition, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, QueryOrder};
 
 use crate::chain::{ChainHash, ChainPosition};
 use crate::document::Origin;
@@ -46,6 +46,11 @@ impl PeerRole {
 }
 
 impl Peer {
+    /// Returns `None` unless it is a till.
+    pub(crate) fn till(&self) -> Option<TillAddress> {
+        TillAddress::parse(&self.name).filter(|_| self.role == PeerRole::Till)
+    }
+
     /// Whether this node may deliver documents from `origin`: a till only its own, a store those of its tills.
     pub fn speaks_for(&self, origin: &Origin) -> bool {
         match self.role {
@@ -101,6 +106,21 @@ pub async fn origin_head(db: &dyn Executor, store: &StoreId, till: TillId) -> Re
     Ok(Some((place.sequence, place.chain)))
 }
 
+/// Lists the tills that `peer` speaks for, with their heads, if any of their documents are here.
+pub(crate) async fn heads_of_peer(db: &dyn Executor, peer: &Peer) -> Result<Vec<(TillAddress, ChainPosition)>, DbErr> {
+    let own_till = peer.till().map(|address| origin_head::Column::Till.eq(i64::from(address.till.0)));
+    let of_peer = Condition::all().add(origin_head::Column::Store.eq(peer.store_code())).add_option(own_till);
+    let rows =
+        origin_head::Entity::find().filter(of_peer).order_by_asc(origin_head::Column::Till).fetch_all(db).await?;
+    rows.iter().map(head_of).collect()
+}
+
+fn head_of(row: &origin_head::Model) -> Result<(TillAddress, ChainPosition), DbErr> {
+    let store = StoreId::new(&row.store).map_err(|error| DbErr::Type(error.to_string()))?;
+    let till = TillId(crate::outbox::narrow(row.till)?);
+    Ok((TillAddress { store, till }, ChainPosition::from_row(row.sequence, &row.chain)?))
+}
+
 /// [`origin_head`] of every till that ever delivered here, by store and till.
 pub async fn origin_heads(db: &dyn Executor) -> Result<Vec<(TillAddress, u64, ChainHash)>, DbErr> {
     let rows = origin_head::Entity::find()
@@ -108,12 +128,5 @@ pub async fn origin_heads(db: &dyn Executor) -> Result<Vec<(TillAddress, u64, Ch
         .order_by_asc(origin_head::Column::Till)
         .fetch_all(db)
         .await?;
-    rows.into_iter()
-        .map(|row| {
-            let place = ChainPosition::from_row(row.sequence, &row.chain)?;
-            let store = StoreId::new(&row.store).map_err(|error| DbErr::Type(error.to_string()))?;
-            let till = TillId(crate::outbox::narrow(row.till)?);
-            Ok((TillAddress { store, till }, place.sequence, place.chain))
-        })
-        .collect()
+    rows.iter().map(|row| head_of(row).map(|(till, place)| (till, place.sequence, place.chain))).collect()
 }

@@ -25,7 +25,7 @@ use crate::frame::batch;
 
 /// The peer name under which this node's own sent documents are archived.
 pub(crate) const OWN: &str = "";
-/// The oldest backup that may be restored is four weeks old; the extra week is for noticing the loss.
+/// A node that goes back further gets copies of stored documents instead (`gaps`).
 pub(crate) const RETENTION: TimeDelta = TimeDelta::days(35);
 const PRUNE_INTERVAL: Duration = Duration::from_secs(3_600);
 /// Twice what accumulates between two runs, so that a node that was switched off for a long time catches up.
@@ -132,6 +132,10 @@ pub(crate) async fn truncate(db: &DatabaseTransaction, peer: &str, sequence: u64
     let mut earlier = decode_block(&block)?;
     earlier.retain(|numbered| numbered.place.sequence <= sequence);
     save(db, peer, &earlier, block.kept_ms).await
+}
+
+pub(crate) async fn clear(db: &DatabaseTransaction, peer: &str) -> Result<(), DbErr> {
+    document_block::Entity::delete_many().filter(blocks_after(peer, 0)?).execute(db).await.map(drop)
 }
 
 /// The chain at `sequence`, if that document is still kept.

@@ -9,6 +9,8 @@ use crate::chain::{BodyHash, ChainPosition};
 pub const BODY_BYTES_MAX: usize = 1 << 20;
 /// The channel of documents. Others (commands down, audit) get numbers of their own when something uses them.
 pub const DOCUMENTS: u16 = 1;
+/// The schema version of the bodies that this release writes.
+pub(crate) const SCHEMA: u16 = 1;
 /// The largest body of a document, in bytes: with its envelope it must fit one frame. A receipt of 4,000 lines fits.
 pub const DOCUMENT_BYTES_MAX: usize = 960 * 1024;
 /// One batch never has more than this: it is one transaction at the receiver.
@@ -23,10 +25,19 @@ pub const ENVELOPE_BYTES_MAX: usize = 192;
 pub struct Origin {
     pub store: StoreId,
     pub till: TillId,
-    /// From 1, without gaps, per till.
+    /// From 1, without gaps, per till; or that of a [copy](Origin::is_copy).
     pub sequence: u64,
     /// Hash over the document and all before it.
     pub chain: [u8; 16],
+}
+
+impl Origin {
+    pub(crate) const FIRST_COPY: u64 = 1 << 62;
+
+    /// A copy was made from a stored document to fill a [gap](crate::gaps), and has no place in its till's chain.
+    pub fn is_copy(&self) -> bool {
+        self.sequence >= Origin::FIRST_COPY
+    }
 }
 
 /// A document as it arrived, in order and with its chain checked.

@@ -4,6 +4,7 @@
 //! newer session of a node replaces the older one.
 
 mod crowd;
+mod gaps;
 mod greeting;
 mod handshake;
 mod heads;
@@ -33,6 +34,7 @@ use crate::admit::Admit;
 use crate::apply::{Apply, Peer};
 use crate::archive;
 use crate::datasets::table::TableDatasets;
+use crate::gaps::StoredDocuments;
 use crate::gate::refusals::RefusalLog;
 use crate::identity;
 use crate::inbox::parked::{self, RetrySummary};
@@ -103,6 +105,7 @@ pub(crate) struct DownlinkContext {
     pub(crate) refusals: RefusalLog,
     pub(crate) apply: Arc<dyn Apply>,
     pub(crate) intake: Arc<dyn DocumentIntake>,
+    pub(crate) stored: Option<Arc<dyn StoredDocuments>>,
     pub(crate) source: Option<Arc<TableDatasets>>,
     pub(crate) request_handler: Option<Arc<dyn RequestHandler>>,
     /// It is notified when datasets change here.
@@ -160,6 +163,7 @@ impl Downlinks {
             refusals,
             apply,
             intake,
+            stored: None,
             source: None,
             request_handler: None,
             datasets_notifier: Notifier::new(),
@@ -184,6 +188,12 @@ impl Downlinks {
     pub fn datasets_from(mut self, source: Arc<TableDatasets>, notifier: Notifier) -> Downlinks {
         self.context.source = Some(source);
         self.context.datasets_notifier = notifier;
+        self
+    }
+
+    /// Fills the gap of a peer that has gone back beyond the archive. Without it, such a peer cannot link.
+    pub fn copies_from(mut self, stored: Arc<dyn StoredDocuments>) -> Downlinks {
+        self.context.stored = Some(stored);
         self
     }
 

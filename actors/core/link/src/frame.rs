@@ -11,8 +11,8 @@ mod load;
 
 use crate::document::BODY_BYTES_MAX;
 pub use headers::{
-    Ack, Agreed, Anew, Auth, Backfill, Bye, ByeReason, Challenge, Credit, Data, DatasetChunk, DatasetHave, Digest,
-    Hello, Nack, Ping, Pong, Reply, ReplyStatus, Request, Welcome,
+    Ack, Agreed, Anew, AskCopies, AskTills, Auth, Backfill, Bye, ByeReason, Challenge, Copies, Credit, Data,
+    DatasetChunk, DatasetHave, Digest, Hello, Nack, Ping, Pong, Reply, ReplyStatus, Request, Skip, Tills, Welcome,
 };
 
 use fields::FieldReader;
@@ -86,13 +86,13 @@ macro_rules! frames {
 
 frames! {
     Hello, Challenge, Auth, Welcome, Data, Ack, Nack, Credit, Ping, Pong, Request, Reply, DatasetHave, DatasetChunk,
-    Agreed, Backfill, Anew, Digest, Bye
+    Agreed, Backfill, Anew, Digest, Bye, AskTills, Tills, AskCopies, Copies, Skip
 }
 
 impl Frame {
     /// Whether this is bulk data (documents, rows or checksums), which is sent at low priority.
     pub fn is_bulk(&self) -> bool {
-        matches!(self, Frame::Data(_) | Frame::DatasetChunk(_) | Frame::Anew(_) | Frame::Digest(_))
+        matches!(self, Frame::Data(_) | Frame::Copies(_) | Frame::DatasetChunk(_) | Frame::Anew(_) | Frame::Digest(_))
     }
 
     pub fn encode(&self) -> Result<Vec<u8>, FrameError> {

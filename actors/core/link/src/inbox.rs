@@ -19,7 +19,7 @@ use db::lease::{FenceError, LeaseLost};
 use db::partitions::PartitionShare;
 use db::writes::Writes;
 use db::{Executor, QueryExt, SelectExt};
-use domain::ids::{StoreId, TillId};
+use domain::ids::{StoreId, TillAddress, TillId};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use migrations::link::inbox_cursor;
@@ -35,7 +35,7 @@ use crate::incoming::IncomingDocument;
 use crate::recovery::RestoreDocuments;
 use crate::session::LinkIncident;
 use group::{PeerBatch, take_group};
-use origins::{ChainStart, OriginHeads};
+use origins::OriginHeads;
 
 /// Why a batch was not committed.
 #[derive(Debug, thiserror::Error)]
@@ -135,8 +135,58 @@ pub async fn take(
     Ok(take_group(database, &PartitionShare::Whole, apply, group).await?.remove(0))
 }
 
-/// Recovers documents of tills that this node had applied and sent up before it was restored from an older copy. If
-/// nothing of a till is left here, its documents may start at any sequence number.
+/// Moves the cursor of `peer` from `applied` across a gap.
+pub(crate) async fn skip(
+    transaction: &DatabaseTransaction,
+    peer: &Peer,
+    applied: ChainPosition,
+    place: ChainPosition,
+) -> Result<(), TakeError> {
+    if cursor(transaction, &peer.name).await? != applied {
+        return Err(TakeError::Overtaken);
+    }
+    if let Some(till) = peer.till() {
+        skip_till(transaction, &till, place).await?;
+    }
+    Ok(begin_again_at(transaction, &peer.name, place).await?)
+}
+
+/// A till that has lost its own database must go on from here too, or its new documents would be taken for old ones.
+pub(crate) async fn skip_till(
+    transaction: &DatabaseTransaction,
+    till: &TillAddress,
+    place: ChainPosition,
+) -> Result<(), DbErr> {
+    let key = till_key(&till.store, till.till);
+    let mut heads = OriginHeads::lock_tills(transaction, [key.clone()]).await?;
+    if !heads.skip_to(key, place) {
+        return Ok(());
+    }
+    begin_again_at(transaction, &till.to_string(), place).await?;
+    let mut writes = Writes::new(transaction);
+    heads.write(&mut writes).await?;
+    writes.flush().await
+}
+
+/// An archive has no holes, so what it has from before a gap is deleted.
+async fn begin_again_at(transaction: &DatabaseTransaction, peer: &str, place: ChainPosition) -> Result<(), DbErr> {
+    archive::clear(transaction, peer).await?;
+    move_cursor(transaction, peer, place).await
+}
+
+async fn move_cursor(transaction: &DatabaseTransaction, peer: &str, place: ChainPosition) -> Result<(), DbErr> {
+    let advance = OnConflict::columns([inbox_cursor::Column::Peer, inbox_cursor::Column::Channel])
+        .update_columns([
+            inbox_cursor::Column::AppliedSeq,
+            inbox_cursor::Column::Chain,
+            inbox_cursor::Column::UpdatedMs,
+        ])
+        .to_owned();
+    let row = cursor_row(peer, place, Clock::system().now_ms())?;
+    inbox_cursor::Entity::insert(row).on_conflict(advance).execute(transaction).await.map(drop)
+}
+
+/// Recovers documents of tills that this node had applied and sent up before it was restored from an older copy.
 pub struct ApplyAgain {
     pub me: Peer,
     /// Must not pass anything on: the node above already has it.
@@ -164,7 +214,7 @@ impl ApplyAgain {
         }
         let documents: Vec<IncomingDocument> = documents.iter().map(IncomingDocument::from).collect();
         let mut heads = OriginHeads::lock(transaction, &documents).await?;
-        let followed = heads.follow(&self.me.name, &documents, ChainStart::Anywhere);
+        let followed = heads.follow(&self.me, &documents);
         let is_known = followed.map_err(|incident| DbErr::Custom(incident.to_string()))?;
         let lost = documents.iter().zip(is_known).filter_map(|(document, is_known)| (!is_known).then_some(document));
         let lost: Vec<&IncomingDocument> = lost.collect();
@@ -197,7 +247,7 @@ impl ApplyAgain {
 /// outbox.
 async fn record_as_received(transaction: &DatabaseTransaction, documents: &[&IncomingDocument]) -> Result<(), DbErr> {
     let mut by_till: BTreeMap<TillKey, Vec<NumberedDocument>> = BTreeMap::new();
-    for document in documents {
+    for document in documents.iter().filter(|document| !document.origin.is_copy()) {
         let place = ChainPosition { sequence: document.origin.sequence, chain: document.origin.chain };
         by_till
             .entry(key_of(document))
@@ -207,18 +257,15 @@ async fn record_as_received(transaction: &DatabaseTransaction, documents: &[&Inc
 
     let now_ms = Clock::system().now_ms();
     for (TillKey { store, till }, documents) in by_till {
-        let Some(last) = documents.last() else { continue };
         let peer = format!("{store}/{till}");
-        archive::save(transaction, &peer, &documents, now_ms).await?;
-        let advance = OnConflict::columns([inbox_cursor::Column::Peer, inbox_cursor::Column::Channel])
-            .update_columns([
-                inbox_cursor::Column::AppliedSeq,
-                inbox_cursor::Column::Chain,
-                inbox_cursor::Column::UpdatedMs,
-            ])
-            .to_owned();
-        let row = cursor_row(&peer, last.place, now_ms)?;
-        inbox_cursor::Entity::insert(row).on_conflict(advance).execute(transaction).await?;
+        for run in documents.chunk_by(|one, next| one.place.sequence + 1 == next.place.sequence) {
+            let Some((first, last)) = run.first().zip(run.last()) else { continue };
+            if cursor(transaction, &peer).await?.sequence + 1 != first.place.sequence {
+                archive::clear(transaction, &peer).await?;
+            }
+            archive::save(transaction, &peer, run, now_ms).await?;
+            move_cursor(transaction, &peer, last.place).await?;
+        }
     }
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! Records dataset problems in table `incident` for the operator. Identical reports from many nodes share a row.
+//! Records problems of links in table `incident` for the operator. Identical reports from many nodes share a row.
 
 use chrono::Utc;
 use db::QueryExt;
@@ -14,8 +14,10 @@ use crate::apply::Peer;
 pub(crate) const DATASET_MENDED: &str = "dataset_mended";
 /// The database of the head office was restored from an older copy.
 pub(crate) const DATASET_WENT_BACK: &str = "dataset_went_back";
+/// The cursor of a node below has skipped a gap.
+pub(crate) const LINK_GAP: &str = "link_gap";
 
-/// Record an incident about the rows of `peer`, deduplicated by `kind`, `about` and `text`.
+/// Record an incident about `peer`, deduplicated by `kind`, `about` and `text`.
 pub(crate) async fn record_incident(
     database: &Database,
     kind: &'static str,

@@ -18,6 +18,7 @@ pub mod document;
 pub mod downlinks;
 pub mod enrolment;
 pub mod frame;
+pub mod gaps;
 pub mod gate;
 pub mod identity;
 pub mod inbox;

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 
 use db::writes::Writes;
 use db::{Executor, QueryExt, SelectExt};
-use domain::ids::{StoreId, TillId};
+use domain::ids::{StoreId, TillAddress, TillId};
 use futures_util::TryStreamExt;
 use futures_util::stream::BoxStream;
 use messages::codec::stored;
@@ -26,11 +26,9 @@ use crate::archive;
 use crate::chain::{self, ChainHash, ChainPosition, number, signed};
 use crate::document::{
     BATCH_BYTES_MAX, BATCH_DOCUMENTS_MAX, DOCUMENT_BYTES_MAX, DOCUMENTS, ENVELOPE_BYTES_MAX, NumberedDocument, Origin,
-    ReceivedDocument,
+    ReceivedDocument, SCHEMA,
 };
 
-/// The schema version of the bodies that this release writes.
-const SCHEMA: u16 = 1;
 /// Rows of one INSERT: twelve columns each, and SQLite takes 32,766 values.
 const INSERT_ROWS_MAX: usize = 2_000;
 /// Blocks that are archived in one transaction.
@@ -117,6 +115,25 @@ pub async fn relay(transaction: &DatabaseTransaction, documents: &[&ReceivedDocu
     }
     writes.add(save_chain(place.chain)).await?;
     writes.flush().await
+}
+
+/// Queues copies of stored documents. At a till they take their places in its chain, as all its documents do.
+pub(crate) async fn append_copies(
+    transaction: &DatabaseTransaction,
+    copies: Vec<ReceivedDocument>,
+    till: Option<&TillAddress>,
+) -> Result<(), DbErr> {
+    let Some(till) = till else { return relay(transaction, &Vec::from_iter(&copies)).await };
+    let head = allocate_numbers(transaction, copies.len(), Some((&till.store, till.till))).await?;
+    let mut place = position_before(&head, copies.len())?;
+    let mut rows = Vec::with_capacity(copies.len());
+    for mut copy in copies {
+        place = place.next(copy.id, &copy.body);
+        copy.origin = Origin { sequence: place.sequence, chain: place.chain, ..copy.origin };
+        rows.push(outbox_row(place, &copy)?);
+    }
+    db::insert_all(transaction, rows, None).await?;
+    save_chain(place.chain).execute(transaction).await.map(drop)
 }
 
 /// The backlog, as shown to the cashier.

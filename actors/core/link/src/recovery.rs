@@ -9,14 +9,13 @@ use std::time::Duration;
 
 use db::database::Database;
 use db::{QueryExt, SelectExt};
-use domain::ids::{StoreId, TillId};
 use futures_util::future::BoxFuture;
 use migrations::link::recovery;
 use runtime::clock::Clock;
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{ActiveValue::Set, ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter};
 
-use crate::apply::{Peer, PeerRole};
+use crate::apply::Peer;
 use crate::chain::{ChainPosition, signed};
 use crate::document::{DOCUMENTS, NumberedDocument, ReceivedDocument};
 use crate::session::LinkIncident;
@@ -67,8 +66,8 @@ async fn end_at(transaction: &DatabaseTransaction, place: ChainPosition, me: &Pe
         .filter(recovery::Column::Channel.eq(i32::from(DOCUMENTS)))
         .execute(transaction)
         .await?;
-    let till = own_till(me);
-    outbox::rebase(transaction, place, till.as_ref().map(|(store, till)| (store, *till))).await
+    let till = me.till();
+    outbox::rebase(transaction, place, till.as_ref().map(|address| (&address.store, address.till))).await
 }
 
 /// The progress of a recovery.
@@ -132,6 +131,10 @@ impl RecoveryProgress {
     /// Renumber the pending documents to follow the recovered ones, and mark the database as compared.
     pub(crate) async fn finish(self, database: &Database, me: &Peer) -> Result<(), DbErr> {
         let transaction = database.begin().await?;
+        if !self.is_done() {
+            // Copies have filled the rest, and an archive has no holes.
+            archive::clear(&transaction, archive::OWN).await?;
+        }
         let waiting = end_at(&transaction, self.upto, me).await?;
         identity::mark_compared(&transaction).await?;
         transaction.commit().await?;
@@ -139,15 +142,13 @@ impl RecoveryProgress {
         Ok(())
     }
 
-    /// Verify a batch and return its end. Documents must be consecutive, but an empty database may start with the
-    /// oldest one still archived.
+    /// Verify a batch and return its end. Documents must be consecutive.
     pub(crate) fn verify_batch(&self, batch: &[NumberedDocument]) -> Result<ChainPosition, LinkIncident> {
         let mut place = self.place;
         for numbered in batch {
             let theirs = numbered.place;
-            let is_at_start = place.sequence == 0;
             let next = place.next(numbered.document.id, &numbered.document.body);
-            place = if next == theirs || (is_at_start && theirs.sequence > next.sequence) {
+            place = if next == theirs {
                 theirs
             } else if theirs.sequence != next.sequence {
                 let expected = next.sequence;
@@ -164,13 +165,4 @@ impl RecoveryProgress {
         }
         Ok(place)
     }
-}
-
-/// The store and till number, if `me` is a till. Only a till's outbox positions are also its origin chain.
-fn own_till(me: &Peer) -> Option<(StoreId, TillId)> {
-    if me.role != PeerRole::Till {
-        return None;
-    }
-    let (store, till) = me.name.rsplit_once('/')?;
-    Some((StoreId::new(store).ok()?, TillId(till.parse().ok()?)))
 }

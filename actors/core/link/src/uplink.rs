@@ -4,6 +4,7 @@
 //! restart could lose. Its session runs in a separate task, so that a busy line never holds up the mailbox.
 
 pub mod backoff;
+mod gaps;
 mod meeting;
 mod note_writer;
 mod proving;
@@ -24,6 +25,7 @@ use tokio::time::Instant;
 use crate::apply::Peer;
 use crate::datasets::DatasetSink;
 use crate::document::BODY_BYTES_MAX;
+use crate::gaps::StoredDocuments;
 use crate::identity::{Identity, NotePlace};
 use crate::notifier::{Notifier, POLL_INTERVAL};
 use crate::recovery::RestoreDocuments;
@@ -104,6 +106,7 @@ struct UplinkContext {
     /// The uplink notifies it when rows of a dataset were stored.
     datasets_notifier: Notifier,
     restore: Option<Arc<dyn RestoreDocuments>>,
+    stored: Option<Arc<dyn StoredDocuments>>,
     note: NoteWriter,
     /// Whether this database has been reconciled with the node above.
     compared: watch::Sender<bool>,
@@ -146,6 +149,7 @@ impl Uplink {
                 outbox_notifier,
                 datasets_notifier,
                 restore: None,
+                stored: None,
                 note: NoteWriter::default(),
                 compared: watch::Sender::new(true),
             },
@@ -159,6 +163,12 @@ impl Uplink {
     /// Use `restore` to recover lost documents after a restore from a backup. Without it, such a database cannot link.
     pub fn restores(mut self, restore: Arc<dyn RestoreDocuments>) -> Uplink {
         self.context.restore = Some(restore);
+        self
+    }
+
+    /// Crosses gaps that are longer than the archives. Without it, such a gap keeps the two nodes apart.
+    pub fn copies_from(mut self, stored: Arc<dyn StoredDocuments>) -> Uplink {
+        self.context.stored = Some(stored);
         self
     }
 

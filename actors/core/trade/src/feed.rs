@@ -19,7 +19,7 @@ use crate::receipts::{COLUMNS, StoredReceipt};
 /// One statement sees the tills' states and the heads of their links at the same moment. It reads no documents.
 const HEADS: &str = "SELECT s.store, s.till, s.last_sequence, s.shift, s.shift_open, \
     h.sequence IS NOT NULL AS is_linked, COALESCE(p.parked, 0) AS parked, \
-    COALESCE(h.sequence, s.last_sequence) AS received \
+    COALESCE(h.sequence + h.copies, s.last_sequence) AS received \
     FROM till_state s LEFT JOIN origin_head h ON h.store = s.store AND h.till = s.till \
     LEFT JOIN (SELECT store, till, COUNT(*) AS parked FROM parked GROUP BY store, till) p \
     ON p.store = s.store AND p.till = s.till";
@@ -92,7 +92,7 @@ pub async fn heads_of(db: &dyn Executor, stores: &[&str]) -> Result<Vec<TillHead
                   THEN (SELECT COUNT(*) FROM parked p WHERE p.store = s.store AND p.till = s.till) ELSE 0 END";
     let columns = format!(
         "s.store, s.till, s.last_sequence, s.shift, s.shift_open, h.sequence IS NOT NULL AS is_linked, \
-         {parked} AS parked, COALESCE(h.sequence, s.last_sequence) AS received"
+         {parked} AS parked, COALESCE(h.sequence + h.copies, s.last_sequence) AS received"
     );
     let from = "till_state s LEFT JOIN origin_head h ON h.store = s.store AND h.till = s.till";
     let select = KeyedSelect { columns: &columns, from, filter: "s.store = $1" };

@@ -10,6 +10,7 @@
 //! Must never: show an entity or SQL to a caller, keep a consumer's cursor, or change anything. The one exception is
 //! [`sales::forget_customer`], which erases personal data.
 
+pub mod audit;
 pub mod cash;
 mod columns;
 pub mod feed;

@@ -128,6 +128,45 @@ pub async fn exist(db: &dyn Executor) -> Result<bool, DbErr> {
     Ok(db::sql("SELECT sequence FROM receipt LIMIT 1", []).fetch_value::<i64>(db).await?.is_some())
 }
 
+/// Decodes every receipt of a SQLite database, which may be a till's or an older release's, and counts the damaged ones.
+pub async fn count_damaged(db: &dyn Executor) -> Result<u64, DbErr> {
+    #[derive(FromQueryResult)]
+    struct BodyRow {
+        position: i64,
+        body: Vec<u8>,
+    }
+
+    let select = "SELECT rowid AS position, body FROM receipt WHERE rowid > $1 ORDER BY rowid LIMIT 1000";
+    let mut damaged = 0;
+    let mut after = i64::MIN;
+    loop {
+        let rows: Vec<BodyRow> = db::sql(select, [after.into()]).fetch_rows(db).await?;
+        let Some(last) = rows.last() else { return Ok(damaged) };
+        after = last.position;
+        damaged += rows.iter().filter(|row| Receipt::from_stored(&row.body).is_err()).count() as u64;
+    }
+}
+
+/// Consecutive numbers of a till's stored receipts.
+#[derive(Clone, Copy, Debug, FromQueryResult)]
+pub struct NumberRun {
+    pub first: i64,
+    pub last: i64,
+}
+
+/// Says which of `numbers` are stored, in their order.
+pub async fn runs(db: &dyn Executor, till: &TillAddress, numbers: NumberRun) -> Result<Vec<NumberRun>, DbErr> {
+    let select = "SELECT MIN(sequence) AS first, MAX(sequence) AS last FROM \
+                  (SELECT sequence, sequence - ROW_NUMBER() OVER (ORDER BY sequence) AS run FROM receipt \
+                  WHERE store = $1 AND till = $2 AND sequence BETWEEN $3 AND $4) numbered GROUP BY run ORDER BY run";
+    till_sql(select, till, &[numbers.first.into(), numbers.last.into()]).fetch_rows(db).await
+}
+
+/// Finds a receipt's id without reading its body.
+pub async fn uid_of(db: &dyn Executor, till: &TillAddress, sequence: i64) -> Result<Option<Uuid>, DbErr> {
+    ReceiptKey::Number { till: till.clone(), sequence }.select("uid").fetch_value(db).await
+}
+
 pub async fn find(db: &dyn Executor, key: &ReceiptKey) -> Result<Option<StoredReceipt>, DbErr> {
     key.select(COLUMNS).fetch_row(db).await
 }

@@ -15,9 +15,10 @@ const AUDIT_MARGIN: TimeDelta = TimeDelta::hours(1);
 pub(super) fn take_part(context: &NodeContext, shop: &TicketShop) {
     let restored = shop.clone();
     context.restore_steps.prepare(REDO, async move || {
+        let jump = db::counters::last_jump(&restored.database.reader).await?;
         for store in rows::stores(&restored.database.reader).await? {
-            let prepared = restored.book.run(&store, Vec::new(), |shop| {
-                shop.ledger.state.restored();
+            let prepared = restored.book.run(&store, Vec::new(), move |shop| {
+                shop.ledger.state.restored(jump);
                 Ok(())
             });
             prepared.await.map_err(ShopError::from)?;

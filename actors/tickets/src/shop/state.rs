@@ -199,9 +199,9 @@ impl ShopState {
         ShopState { wants_copies: Some(CopyCursor::default()), ..state }
     }
 
-    pub fn restored(&mut self) {
-        self.last_purchase += u64::from(db::counters::JUMP);
-        self.last_ticket += u64::from(db::counters::JUMP);
+    pub fn restored(&mut self, jump: u32) {
+        self.last_purchase += u64::from(jump);
+        self.last_ticket += u64::from(jump);
         self.wants_copies = Some(CopyCursor::default());
         self.audit_from_ms.get_or_insert(self.seen_ms);
         self.begin_epoch();

@@ -6,7 +6,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::SubsecRound;
-use db::counters::JUMP;
 use db::trail::TrailAction;
 use domain::ids::{ReceiptId, TillId};
 use domain::money::Money;
@@ -328,8 +327,8 @@ impl Venue {
     }
 
     /// No machine can tell a restored server which numbers it had given out.
-    pub(super) fn jump_agent_numbers(&mut self) {
-        *self.counters.numbers.entry(AGENTS).or_default() += u64::from(JUMP);
+    pub(super) fn jump_agent_numbers(&mut self, jump: u32) {
+        *self.counters.numbers.entry(AGENTS).or_default() += u64::from(jump);
     }
 
     pub(super) fn forget_agent_sales(&mut self) {

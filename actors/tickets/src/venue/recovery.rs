@@ -3,7 +3,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use db::counters::JUMP;
 use db::trail::{Redo, TrailAction};
 use domain::ids::TillId;
 use runtime::clock::Clock;
@@ -193,12 +192,12 @@ impl Venue {
     }
 
     /// Versions go on from `now_ms`, which is above any that a till has from before the restore.
-    pub fn restored(&mut self, now_ms: u64, now: VenueTime) {
+    pub fn restored(&mut self, now_ms: u64, jump: u32, now: VenueTime) {
         self.restore_online(now);
         self.restore_claims(now);
-        self.counters.session += JUMP;
-        self.jump_agent_numbers();
-        self.counters.booking = self.counters.booking.max(NUMBERS_FROM) + JUMP;
+        self.counters.session += jump;
+        self.jump_agent_numbers(jump);
+        self.counters.booking = self.counters.booking.max(NUMBERS_FROM) + jump;
         self.counters.version = self.counters.version.max(now_ms);
         self.run = self.run.wrapping_add(1);
         self.informed.clear();

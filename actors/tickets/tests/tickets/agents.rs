@@ -198,7 +198,8 @@ fn a_restored_venue_has_its_agents_with_their_sales_and_the_shop_is_a_channel_be
         until("the sale", async || tours.read(FIRST).await.ok().filter(|now| *now == sale)).await;
 
         let next = until("the next sale", async || tours.sell(SECOND, 1).await.ok()).await;
-        assert_eq!(of_tickets(&next, "ticket"), ["1000000-1001"]);
+        let number: u32 = of_tickets(&next, "ticket")[0].strip_prefix("1000000-").unwrap().parse().unwrap();
+        assert!(number > 1_000, "the numbers have jumped only to {number}");
         house.agree().await;
         let codes = of_tickets(&sale, "code");
         assert_eq!(house.scan(FIRST_GATE, codes[0], false).await, Admitted(None));

@@ -169,6 +169,10 @@ pub(crate) async fn parked(connection: &dyn Executor) -> Result<Vec<ParkedEntry>
     rows.into_iter().map(|row| Ok(ParkedEntry { name: row.name, receipt: decode(&row.body)? })).collect()
 }
 
+pub(crate) async fn parked_name(connection: &dyn Executor, uid: ReceiptId) -> Result<Option<String>, DbErr> {
+    Ok(put_aside::Entity::find_by_id(uid.to_string()).fetch_optional(connection).await?.map(|row| row.name))
+}
+
 /// Whether this parked receipt was recalled at this till.
 pub(crate) async fn was_recalled(connection: &dyn Executor, uid: ReceiptId) -> Result<bool, DbErr> {
     let recalled = put_aside::Entity::find_by_id(uid.to_string()).filter(put_aside::Column::Taken.eq(1));

@@ -114,6 +114,9 @@ pub enum JournalRecord {
         documents: u64,
         missing: u64,
         shift_closed: bool,
+        /// So many further numbers are left out, because lost receipts may have them.
+        #[serde(default)]
+        skipped: u64,
     },
     /// The device had a shift open that this till knows nothing of; it was closed.
     StrayShiftClosed {

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use anyhow::Context;
 use backoffice::answers::TradeAnswers;
+use backoffice::copies::LedgerCopies;
 use backoffice::ledger::TradeLedger;
 use dataserver::owner::{CatalogueOwner, StoreDatasets};
 use db::database::Database;
@@ -144,9 +145,8 @@ async fn start_tree(
         let settings = DownlinkSettings { own_datasets, ..DownlinkSettings::new(me).datasets(&DATASETS) };
         let build = context.downlinks(settings, deps.parts.admit.clone());
         context.tree.group("tills", Strategy::OneForOne);
-        let links = context
-            .tree
-            .child(ChildSpec::of("tills/downlinks", "downlinks", move || build().waits_for(compared.clone())));
+        let build = move || build().copies_from(Arc::new(LedgerCopies)).waits_for(compared.clone());
+        let links = context.tree.child(ChildSpec::of("tills/downlinks", "downlinks", build));
         context.tree.child(link::presence_reporter::spec(links.reference(), uplink.reference(), own_datasets));
         links
     })?;
@@ -191,6 +191,7 @@ fn server_uplink(
         let sink = Some(sink.clone());
         Uplink::new(database.clone(), dial.clone(), settings.clone(), sink, committed.clone(), datasets_changed.clone())
             .restores(restore.clone())
+            .copies_from(Arc::new(LedgerCopies))
             .notes_in(note.clone())
             .report_compared_to(compared.clone())
     })

@@ -28,7 +28,7 @@ use runtime::spec::{ChildSpec, Overflow, Strategy};
 use tickets::office::BoxOfficeHandle;
 use till::catalogue::Catalogue;
 use till::receipt_text::money_in;
-use till::{ParticipantFactory, Till, TillPorts, TillRestore, ViewSender};
+use till::{ParticipantFactory, Till, TillCopies, TillPorts, TillRestore, ViewSender};
 use tokio::sync::watch;
 use web::texts::Language;
 
@@ -209,6 +209,7 @@ impl TillTree {
             let sink = Some(Arc::new(sink.clone()) as Arc<dyn DatasetSink>);
             Uplink::new(database.clone(), dial.clone(), settings.clone(), sink, committed.clone(), Notifier::new())
                 .restores(restore.clone())
+                .copies_from(Arc::new(TillCopies))
                 .notes_in(note.clone())
                 .report_compared_to(compared.clone())
         }))

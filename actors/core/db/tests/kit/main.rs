@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used, reason = "a test binary: a failed step is a failed test")]
 
+mod counters;
 mod failover;
 mod files;
 mod frozen;

@@ -3,6 +3,7 @@
 
 use std::cell::RefCell;
 
+use super::gaps::GapAnswers;
 use super::handshake::{DownlinkError, is_peer_alive, unexpected};
 use super::{DownlinkContext, SessionTable, crowd};
 use crate::apply::Peer;
@@ -11,7 +12,7 @@ use crate::connection::Connection;
 use crate::document::DOCUMENTS;
 use crate::frame::{Backfill, Data, Frame, Hello, Welcome};
 use crate::inbox::incarnations;
-use crate::session::{LinkIncident, SendWindow};
+use crate::session::SendWindow;
 
 /// What both sides know when a session begins.
 #[derive(Clone, Copy, Debug)]
@@ -49,11 +50,15 @@ pub(super) async fn greet(
         window_bytes: window.bytes,
     }))?;
 
+    let gap = GapAnswers { context, peer, applied: history.applied };
     loop {
         match connection.frame().await? {
             Frame::Backfill(request) if request.channel == DOCUMENTS => {
                 serve_backfill(context, peer, &request, connection).await?
             }
+            Frame::AskTills(_) => connection.send(&gap.tills().await?)?,
+            Frame::AskCopies(asked) => connection.send(&gap.copies(asked).await?)?,
+            Frame::Skip(skip) if skip.channel == DOCUMENTS => gap.skip(skip).await?,
             Frame::Agreed(agreed) => {
                 // Another session may have begun meanwhile.
                 history.check_may_link(&peer.name, is_peer_alive(context, sessions, peer).await)?;
@@ -70,6 +75,7 @@ pub(super) async fn greet(
 }
 
 /// The chain in `request` is not checked: the answer is how a peer finds out whether its history is the one kept here.
+/// If the archive has no next document, the answer has later ones or none, and so tells the peer of the gap.
 async fn serve_backfill(
     context: &DownlinkContext,
     peer: &Peer,
@@ -77,12 +83,6 @@ async fn serve_backfill(
     connection: &mut Connection,
 ) -> Result<(), DownlinkError> {
     let documents = archive::after(&context.database.reader, &peer.name, request.after).await?;
-    // A peer with an empty database accepts whatever is still archived.
-    let has_next =
-        documents.first().is_some_and(|first| first.place.sequence == request.after + 1 || request.after == 0);
-    if !has_next {
-        return Err(LinkIncident::NotKept { whose: peer.name.clone(), after: request.after }.into());
-    }
     connection.send(&Frame::Data(Data { channel: DOCUMENTS, documents }))?;
     Ok(())
 }

@@ -8,6 +8,7 @@ use crate::chain::ChainHash;
 use crate::datasets::DatasetRow;
 use crate::datasets::digest::Buckets;
 use crate::document::NumberedDocument;
+use crate::gaps::StoredPosition;
 
 /// A field of a header.
 trait HeaderField: Sized {
@@ -36,6 +37,17 @@ impl HeaderField for Buckets {
 
     fn take(fields: &mut FieldReader<'_>, name: &'static str) -> Result<Buckets, FrameError> {
         fields.take(name).map(Buckets)
+    }
+}
+
+impl HeaderField for StoredPosition {
+    fn put(&self, bytes: &mut Vec<u8>) {
+        put(bytes, &(self.shift, self.receipt, self.notes));
+    }
+
+    fn take(fields: &mut FieldReader<'_>, name: &'static str) -> Result<StoredPosition, FrameError> {
+        let (shift, receipt, notes) = fields.take(name)?;
+        Ok(StoredPosition { shift, receipt, notes })
     }
 }
 
@@ -269,6 +281,26 @@ header! {
     /// Requests the documents after `after`, which the lower node sent and has since lost. `chain` is its hash at
     /// `after`. Answered with a Data frame.
     Backfill = 19 { channel: u16, after: u64, chain: ChainHash }
+}
+header! {
+    /// Asks what the upper node has of each till, because the archives do not meet. Answered with Tills.
+    AskTills = 23 { channel: u16 }
+}
+header! {
+    /// The body lists the tills in MessagePack.
+    Tills = 24 { channel: u16 } + body: Vec<u8>
+}
+header! {
+    /// Asks for copies of a till's stored documents after a position. Answered with Copies.
+    AskCopies = 25 { till: u32, position: StoredPosition }
+}
+header! {
+    /// `end` is the position after these documents. There are none when all have been sent.
+    Copies = 26 { end: StoredPosition } + documents: Vec<NumberedDocument>
+}
+header! {
+    /// Moves the upper node's cursor ahead. Copies of what it leaves out will follow.
+    Skip = 27 { channel: u16, sequence: u64, chain: ChainHash }
 }
 header! {
     /// The last frame of either side, with a message for the other's operator.

@@ -13,7 +13,7 @@ use db::writes::Writes;
 use runtime::clock::Clock;
 use sea_orm::{DatabaseTransaction, FromQueryResult, Value};
 
-use super::origins::{ChainStart, OriginHeads};
+use super::origins::OriginHeads;
 use super::planning::{BatchPlan, ReasonsByIndex, has_followers, plan_batch, tally_outcomes};
 use super::{CommittedBatch, TakeError, cursor_row, parked};
 use crate::apply::{Apply, Peer};
@@ -105,7 +105,7 @@ pub(crate) async fn take_group(
         let mut heads = OriginHeads::lock(&transaction, &documents).await?;
         let mut is_known = Vec::with_capacity(documents.len());
         for batch in &group {
-            is_known.extend(heads.follow(&batch.peer.name, &batch.documents, ChainStart::AtTheHead)?);
+            is_known.extend(heads.follow(&batch.peer, &batch.documents)?);
         }
         let blocked_tills = parked::tills_with_parked(&transaction, heads.keys()).await?;
         let BatchPlan { to_apply, mut to_park } = plan_batch(&documents, &is_known, &blocked_tills, &refused);

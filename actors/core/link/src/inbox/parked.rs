@@ -189,7 +189,7 @@ pub async fn retry(database: &Database, apply: &dyn Apply) -> Result<RetrySummar
 }
 
 /// Takes a till's first parked document out of the way for good, so that those behind it can be applied. It is kept in
-/// `parked_away` and becomes an incident. With `relay` it is still passed on, since the node above accepts no gap.
+/// `parked_away` and becomes an incident. With `relay` it is still passed on, so that the node above has it too.
 /// False if `sequence` is not the first.
 pub async fn put_away(
     database: &Database,
@@ -199,7 +199,7 @@ pub async fn put_away(
 ) -> Result<bool, DbErr> {
     let transaction = database.begin().await?;
     let key = super::till_key(&till.store, till.till);
-    OriginHeads::lock_till(&transaction, &key).await?;
+    OriginHeads::lock_tills(&transaction, [key.clone()]).await?;
     let first = of_till(&key).order_by_asc(parked::Column::Sequence).fetch_optional(&transaction).await?;
     let Some(row) = first.filter(|row| u64::try_from(row.sequence) == Ok(sequence)) else { return Ok(false) };
 
@@ -235,7 +235,7 @@ enum FirstParked {
 
 async fn retry_first(database: &Database, apply: &dyn Apply, till: &TillKey) -> Result<FirstParked, DbErr> {
     let transaction = database.begin().await?;
-    OriginHeads::lock_till(&transaction, till).await?;
+    OriginHeads::lock_tills(&transaction, [till.clone()]).await?;
     let row = of_till(till).order_by_asc(parked::Column::Sequence).fetch_optional(&transaction).await?;
     let Some(row) = row else {
         transaction.rollback().await?;

@@ -6,6 +6,7 @@
 //! | chains equal at the upper node's place | all well, or upper node restored | go on, from the archive if need be |
 //! | the upper node has more, or other history | lower node restored | it takes a new incarnation, then recovers |
 //! | other history in place of acknowledged documents | upper node restored, then a copy sent | they become pending; as above |
+//! | an archive does not reach back to the other place | either was restored from long ago | copies fill the [gap](crate::gaps) |
 //! | another session of the node lives, and answers | a copy of a running machine | it is refused until the other is gone |
 //! | an incarnation that was replaced | the copied machine comes back | it is refused until an operator decides |
 //!
@@ -68,9 +69,10 @@ impl OwnHistory {
     ) -> Result<HandshakeVerdict, LinkIncident> {
         if applied.sequence < self.acked.sequence {
             return match own_chain {
-                Some(chain) if chain == applied.chain => Ok(HandshakeVerdict::Proceed),
-                Some(chain) => Err(fork(peer, ChainPosition { sequence: applied.sequence, chain }, applied)),
-                None => Err(self.too_old(peer, applied)),
+                Some(chain) if chain != applied.chain => {
+                    Err(fork(peer, ChainPosition { sequence: applied.sequence, chain }, applied))
+                }
+                _ => Ok(HandshakeVerdict::Proceed),
             };
         }
         if applied.sequence <= self.last.sequence && own_chain == Some(applied.chain) {

@@ -2,6 +2,7 @@
 //! before anything is sent.
 
 use super::UplinkContext;
+use super::gaps::GapCrossing;
 use super::session::{UplinkError, unexpected};
 use crate::chain::ChainPosition;
 use crate::connection::Connection;
@@ -13,15 +14,15 @@ use crate::recovery::{self, BACKFILL_TIMEOUT, RecoveryProgress};
 use crate::session::LinkIncident;
 use crate::session::meeting::{HandshakeVerdict, OwnHistory};
 
-/// Check that the two histories match, and recover any documents that are missing here.
+/// Check that the two histories match, and recover any documents that are missing here. Returns the cursor above.
 pub(super) async fn compare(
     context: &UplinkContext,
     connection: &mut Connection,
     peer: &str,
     identity: Identity,
     heads: OutboxHeads,
-    applied: ChainPosition,
-) -> Result<(), UplinkError> {
+    mut applied: ChainPosition,
+) -> Result<ChainPosition, UplinkError> {
     let UplinkContext { database, settings, .. } = context;
     let own_chain = if applied.sequence == heads.acked.sequence {
         Some(heads.acked.chain)
@@ -37,8 +38,9 @@ pub(super) async fn compare(
 
     match (verdict?, &context.restore) {
         (HandshakeVerdict::Proceed, _) => {
-            if applied.sequence < own.acked.sequence {
-                check_can_resend(context, peer, &own, applied).await?;
+            if applied.sequence < own.acked.sequence && !can_resend(context, peer, &own, applied).await? {
+                let stored = context.stored.as_deref().ok_or_else(|| own.too_old(peer, applied))?;
+                applied = GapCrossing { context, stored, connection, applied }.send_copies(own.acked).await?;
             }
             if !identity.compared {
                 recovery::finish_without_recovery(database, context.restore.as_deref()).await?;
@@ -54,6 +56,13 @@ pub(super) async fn compare(
             let mut recovery = RecoveryProgress::begin(peer, own.acked, applied);
             while !recovery.is_done() {
                 let batch = backfill(connection, recovery.place).await?;
+                if !is_next(recovery.place, &batch) {
+                    let not_kept =
+                        || LinkIncident::NotKept { whose: settings.me.name.clone(), after: recovery.place.sequence };
+                    let stored = context.stored.as_deref().ok_or_else(not_kept)?;
+                    GapCrossing { context, stored, connection, applied }.take_copies(restore.as_ref()).await?;
+                    break;
+                }
                 let last = recovery.verify_batch(&batch)?;
                 recovery.commit_batch(database, restore.as_ref(), &batch, last).await?;
             }
@@ -68,27 +77,29 @@ pub(super) async fn compare(
     // A database that was compared and has no note is not trusted after a restart.
     context.note.save(database, None).await;
     context.compared.send_replace(true);
-    Ok(())
+    Ok(applied)
 }
 
-/// The node above has lost documents that it had acknowledged. Fails if the first of them has left the archive.
-async fn check_can_resend(
+/// Whether `batch` begins with the number after `place`. Otherwise the archive has lost what lies between.
+fn is_next(place: ChainPosition, batch: &[NumberedDocument]) -> bool {
+    batch.first().is_some_and(|first| first.place.sequence == place.sequence + 1)
+}
+
+/// The node above has lost documents that it had acknowledged. This is false if the first of them has left the archive.
+async fn can_resend(
     context: &UplinkContext,
     peer: &str,
     own: &OwnHistory,
     applied: ChainPosition,
-) -> Result<(), UplinkError> {
+) -> Result<bool, UplinkError> {
     let page = outbox::after(&context.database.reader, applied.sequence, own.acked.sequence, 1, 1).await?;
-    if page.documents.first().is_none_or(|first| first.place.sequence != applied.sequence + 1) {
-        return Err(own.too_old(peer, applied).into());
-    }
     tracing::warn!(
         above = peer,
         from = applied.sequence,
         upto = own.acked.sequence,
         "the node above was restored from an older copy: documents are sent again"
     );
-    Ok(())
+    Ok(is_next(applied, &page.documents))
 }
 
 /// Go back to a place that both histories share, and return it. That is `acked`, unless the node above was restored
@@ -116,7 +127,9 @@ async fn rewind(
             ChainPosition { sequence, chain: outbox::chain_at(&database.reader, sequence).await?.ok_or_else(diverged)? }
         };
         let theirs = backfill(connection, place).await?;
-        if theirs.first().is_some_and(|next| next.place == place.next(next.document.id, &next.document.body)) {
+        let continues = |next: &NumberedDocument| next.place == place.next(next.document.id, &next.document.body);
+        let is_beyond_archive = place == acked && !is_next(place, &theirs);
+        if is_beyond_archive || theirs.first().is_some_and(continues) {
             break place;
         }
         if sequence == 0 {

@@ -152,7 +152,7 @@ async fn begin<'a>(
 
     let applied = ChainPosition { sequence: welcome.applied_sequence, chain: welcome.applied_chain };
     let window = SendWindow { documents: welcome.window_documents, bytes: welcome.window_bytes };
-    compare(context, connection, &welcome.name, identity, heads, applied).await?;
+    let applied = compare(context, connection, &welcome.name, identity, heads, applied).await?;
     let heads = outbox::heads(reader).await?;
     connection.send(&Frame::Agreed(Agreed { last_sequence: heads.last.sequence }))?;
     let sender = DocumentSender::resume(&welcome.name, applied, window);

@@ -7,13 +7,16 @@ use link::datasets::DatasetRow;
 use link::datasets::digest::{BUCKETS, BucketSums, Buckets, bucket_of};
 use link::document::{NumberedDocument, Origin, ReceivedDocument};
 use link::frame::{
-    Ack, Agreed, Anew, Auth, Backfill, Bye, ByeReason, Challenge, Credit, Data, DatasetChunk, DatasetHave, Digest,
-    Frame, FrameError, HEADER_BYTES_MAX, Hello, Nack, Ping, Pong, Reply, ReplyStatus, Request, Welcome,
+    Ack, Agreed, Anew, AskCopies, AskTills, Auth, Backfill, Bye, ByeReason, Challenge, Copies, Credit, Data,
+    DatasetChunk, DatasetHave, Digest, Frame, FrameError, HEADER_BYTES_MAX, Hello, Nack, Ping, Pong, Reply,
+    ReplyStatus, Request, Skip, Tills, Welcome,
 };
+use link::gaps::StoredPosition;
 use link::trust::proof;
 use proptest::prelude::*;
 use uuid::Uuid;
 
+const STORED: StoredPosition = StoredPosition { shift: 7, receipt: 120, notes: 2 };
 const PROTOCOL: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/reference/protocol.md");
 
 fn document(sequence: u64, body: &[u8]) -> NumberedDocument {
@@ -83,6 +86,11 @@ fn vectors() -> Vec<(&'static str, Frame)> {
         ("DatasetHave", Frame::DatasetHave(DatasetHave { dataset: "items".to_owned(), kept: 40, received: 42 })),
         ("DatasetChunk", chunk(vec![change("1001", 41, b"bread"), change("1002", 42, b"")])),
         ("Agreed", Frame::Agreed(Agreed { last_sequence: 9 })),
+        ("AskTills", Frame::AskTills(AskTills { channel: 1 })),
+        ("Tills", Frame::Tills(Tills { channel: 1, body: vec![0x90] })),
+        ("AskCopies", Frame::AskCopies(AskCopies { till: 3, position: STORED })),
+        ("Copies", Frame::Copies(Copies { end: STORED, documents: Vec::new() })),
+        ("Skip", Frame::Skip(Skip { channel: 1, sequence: 4, chain: [0xcd; 16] })),
         ("Backfill", Frame::Backfill(Backfill { channel: 1, after: 4, chain: [0xcd; 16] })),
         ("Anew", {
             let mut buckets = Buckets::default();

@@ -24,9 +24,21 @@ pub const DATASETS: [&str; 8] =
     [BUSINESS, OPERATORS, TILL_SETTINGS, BARCODE_RULES, PROMOTIONS, PRICES, ITEMS, ITEM_PICTURES];
 /// The menu of a chain of restaurants, and what differs in its stores. Tills get the finished menu from their server.
 pub const MENUS: &str = "menus";
+/// The receipts that somebody has moved to another business day. Only servers have it.
+pub const DAY_CORRECTIONS: &str = "day_corrections";
 /// The head office gives these to store servers: [`DATASETS`], and those that go no further.
-pub const SERVER_DATASETS: [&str; 9] =
-    [BUSINESS, OPERATORS, TILL_SETTINGS, BARCODE_RULES, PROMOTIONS, PRICES, ITEMS, MENUS, ITEM_PICTURES];
+pub const SERVER_DATASETS: [&str; 10] = [
+    BUSINESS,
+    OPERATORS,
+    TILL_SETTINGS,
+    BARCODE_RULES,
+    PROMOTIONS,
+    PRICES,
+    ITEMS,
+    MENUS,
+    DAY_CORRECTIONS,
+    ITEM_PICTURES,
+];
 
 /// An in-store barcode rule (dataset [`BARCODE_RULES`], key = prefix and length). Positions count from 0.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

@@ -56,6 +56,28 @@ impl Document {
         }
     }
 
+    /// Returns the receipt that has ended with this document, if one has.
+    pub fn receipt(&self) -> Option<&Receipt> {
+        match self {
+            Document::ReceiptClosed(receipt) => Some(receipt),
+            Document::ReceiptCancelled(cancelled) => Some(&cancelled.receipt),
+            Document::ReceiptParked(parked) => Some(&parked.receipt),
+            _ => None,
+        }
+    }
+
+    /// Returns the document that went before `receipt`, if that was recalled from a parked one.
+    pub fn recall_by(receipt: &Receipt) -> Option<Document> {
+        Some(Document::ParkedRecalled(ParkedRecalled {
+            store: receipt.store.clone(),
+            till: receipt.till,
+            at: receipt.at,
+            parked: receipt.recalled?,
+            by: receipt.uid,
+            by_sequence: receipt.sequence,
+        }))
+    }
+
     pub fn to_body(&self) -> Vec<u8> {
         crate::codec::to_body(self)
     }
@@ -124,7 +146,7 @@ pub enum AuditKind {
     ConflictSettled,
     /// Goods were sold by a label that was printed at an earlier price.
     OldLabel,
-    /// A receipt that only the fiscal device has: the till lost its database before sending it.
+    /// The till lost its database. Subject: the numbers of receipts that it had not sent, or may not have.
     ReceiptMissing,
     /// An item was refused because the fiscal device lacks its VAT rate. Subject: the item's code; reason: the rate.
     VatRateMissing,

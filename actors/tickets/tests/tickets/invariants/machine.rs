@@ -53,6 +53,6 @@ impl Machine<Venue> {
         self.commit();
         self.disk = backup;
         self.restart(now);
-        self.state.restored(count << 32, now);
+        self.state.restored(count << 32, db::counters::jump_after(0), now);
     }
 }

@@ -217,7 +217,7 @@ impl OnlineWorld {
         self.count("restores of the head office");
         self.late_report = None;
         self.ledger = self.office_backup.clone();
-        self.ledger.state.restored();
+        self.ledger.state.restored(db::counters::jump_after(0));
         self.office_trail.iter().for_each(|copy| self.ledger.adopt(copy.clone()));
     }
 
