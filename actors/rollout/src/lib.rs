@@ -55,6 +55,9 @@ pub fn register_at_office(context: &mut NodeContext, online: OnlineNodes) -> Reg
     context.requests.route_spawned::<UpgradeCheckRpc>(distributor.clone());
     context.requests.route::<ReleaseChunkRpc>(distributor);
 
+    let database = context.database.clone();
+    context.restore_steps.prepare(AREA, async move || Ok(office::rollouts::stop_after_restore(&database).await?));
+
     let watcher = RolloutWatcher::new(context, online);
     let pages = pages::pages(watcher.clone());
     let watch = PeriodicTask::spec("rollout/watch", WATCH_INTERVAL, WATCH_INTERVAL, async move || watcher.tick().await);

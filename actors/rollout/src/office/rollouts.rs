@@ -144,6 +144,13 @@ pub async fn stop(database: &Database, who: &str) -> Result<(), RolloutError> {
     stored.change(database, who, |rollout| rollout.phase = RolloutPhase::Stopped).await
 }
 
+/// Somebody may have stopped the rollout since the backup, or a machine may have failed, so a person must resume it.
+pub(crate) async fn stop_after_restore(database: &Database) -> Result<(), RolloutError> {
+    let running = current(&database.reader).await?.filter(|stored| stored.rollout.phase == RolloutPhase::Running);
+    let Some(stored) = running else { return Ok(()) };
+    stored.change(database, "", |rollout| rollout.phase = RolloutPhase::Stopped).await
+}
+
 pub async fn resume(
     database: &Database,
     directory: &Directory,

@@ -56,6 +56,25 @@ impl TestChain {
         TestChain { office, port, admin, folder }
     }
 
+    /// Backs the head office up, and starts it again from that backup.
+    pub(crate) async fn restore(&mut self) {
+        let run = |args: &[&str]| {
+            let mut command = Command::new(binary("hq-node"));
+            output_of(command.args(args).args(["--config", "hq.toml"]).current_dir(&self.folder)).unwrap()
+        };
+        run(&["backup", "copy"]);
+        self.office.signal(nix::sys::signal::Signal::SIGKILL);
+        while self.office.is_running() {
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+        run(&["restore", "copy"]);
+        let file = self.folder.path().join("hq.toml");
+        self.office =
+            Program::start("hq-node", &["serve", "--config", file.to_str().unwrap()], file.with_extension("log"));
+        self.office.listens(self.port).await;
+        self.admin = Visitor::sign_in(&format!("http://127.0.0.1:{}", self.port), "admin", PASSWORD).await.unwrap();
+    }
+
     pub(crate) fn try_rollout(&self, arguments: &[&str]) -> Result<String, CommandFailure> {
         let mut command = Command::new(binary("hq-node"));
         output_of(command.arg("rollout").args(arguments).args(["--config", "hq.toml"]).current_dir(&self.folder))

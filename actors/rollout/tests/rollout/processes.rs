@@ -122,6 +122,20 @@ fn fault_a_chain_is_upgraded_through_bad_releases_a_cut_line_and_power_cuts() {
     });
 }
 
+#[test]
+#[ignore = "slow"]
+fn a_restored_head_office_does_not_go_on_with_a_rollout_by_itself() {
+    in_system(async {
+        let mut chain = TestChain::open(1).await;
+        chain.admin.send_json(Method::PUT, "/api/v1/stores/S1", &json!({ "name": "Corner" })).await;
+        chain.publish(&later(1), "release.key");
+        chain.rollout(&["start", &later(1), "--stage", "S1"]);
+        chain.reaches("running", &[]).await;
+        chain.restore().await;
+        chain.reaches("stopped", &[]).await;
+    });
+}
+
 async fn after_one_shift(counter: &TestMachine) -> Terminal {
     let mut till = counter.terminal();
     sell_in_new_shift(&mut till, 1).await;
