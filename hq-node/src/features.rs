@@ -6,7 +6,7 @@ use std::time::Duration;
 use anyhow::Context;
 use backoffice::commands::TradeCommand;
 use backoffice::now::{TradePorts, TradeWatch};
-use backoffice::pages::TradeState;
+use backoffice::pages::{TradeState, misdated};
 use business::records::BusinessRecords;
 use db::database::{Database, Location};
 use db::partitions::PartitionShare;
@@ -47,6 +47,7 @@ use crate::tree::HqDeps;
 pub fn all() -> Vec<Feature<HqDeps>> {
     vec![
         Feature::after_links(backoffice::RECOVERY, trade).commands::<TradeCommand>(),
+        Feature::new(backoffice::CORRECTIONS_RECOVERY, day_corrections),
         Feature::new(receipts::RECOVERY, managing::receipts),
         Feature::after_links(business::RECOVERY, crate::estate::register),
         Feature::new(dataserver::RECOVERY, catalogue).commands::<OfficeCatalogueCommand>(),
@@ -136,6 +137,7 @@ fn trade(context: &mut NodeContext, deps: &HqDeps, links: &DownlinksHandle) -> R
             backoffice::indexing::OFFICE_INTERVAL,
             context.partitions.clone(),
         ));
+        context.tree.child(backoffice::day_corrections::follower(context.database.clone()));
         context.tree.child(backoffice::abandoned_shifts::watch(context));
     }
 
@@ -144,6 +146,21 @@ fn trade(context: &mut NodeContext, deps: &HqDeps, links: &DownlinksHandle) -> R
     let now = deps.trade.subscribe();
     let pages = backoffice::pages::pages(TradeState { reader, clock, now, compare: Some(links.reference()) });
     Ok(Some(pages.reports(ReportRegistry::with_homes(HOMES))))
+}
+
+fn day_corrections(context: &mut NodeContext, deps: &HqDeps) -> Registration {
+    backoffice::day_corrections::redo_after_restores(context);
+    let reader = context.database.reader.clone();
+    let closed_until = move || {
+        let reader = reader.clone();
+        async move { stock::closed_until(&reader).await }.boxed()
+    };
+    Ok(Some(misdated::pages(misdated::MisdatedState {
+        database: context.database.clone(),
+        clock: context.clock.clone(),
+        closed_until: Arc::new(closed_until),
+        published: deps.published.clone(),
+    })))
 }
 
 /// `catalogue/publisher` is the only writer of items, barcode rules, operators and till settings. It only acts on

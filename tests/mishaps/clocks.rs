@@ -49,6 +49,19 @@ fn a_wrong_year_and_a_lost_clock_write_nothing_off_and_selling_goes_on() {
         // Midnight may pass during the test.
         assert!((-1..=0).contains(&days_from_today(&shop.sell(2).await)));
 
+        let inbox = shows(&owner, "/inbox", "Some receipts count for a wrong day").await;
+        assert!(inbox.contains("/misdated-receipts"), "{inbox}");
+        let runs = owner.json("/api/v1/misdated-receipts").await["runs"].take();
+        assert_eq!(
+            (&runs[0]["cause"], &runs[0]["proposal"]["last"], &runs[1]),
+            (&json!("wrong_clock"), &json!(1), &Value::Null)
+        );
+        owner.submit("/misdated-receipts", &[("do", "all")]).await;
+        let by_day = owner.json("/api/v1/reports/sales?by=day").await;
+        assert_eq!((&by_day[0]["receipts"], &by_day[1]), (&json!(2), &Value::Null));
+        assert!(days_from_today(&shop.receipt(1).await) > 360, "the receipt itself stays as it was printed");
+        shows(&owner, "/changes", "Days of receipts").await;
+
         shop.start(Some("-9000d"));
         assert!((-1..=0).contains(&days_from_today(&shop.sell(3).await)));
         shows(&shop.owner().await, "/clock", "This time is right").await;

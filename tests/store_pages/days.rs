@@ -166,7 +166,7 @@ fn a_till_that_is_away_for_days_holds_up_no_closing_and_corrects_its_day_later()
             ["1 Jun 2026", "3", "not reported", "2", "5", "20.00", "50.00", "30.00"]
         );
         let day = store.page("/days", &session).await;
-        assert_eq!(row(&day, "1 Jun 2026")[2..], ["store_admin", "missing: 3", "60.00", "30.00"], "as it was closed");
+        assert_eq!(row(&day, "1 Jun 2026")[2..], ["store_admin", "all, some after closing", "60.00", "30.00"]);
         assert!(row(&page, "17 Jun 2026 3").is_empty(), "no other day is corrected");
         store.chain.set_time(None, at(18, 9));
         store.open_shift(AWAY).await;

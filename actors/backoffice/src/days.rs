@@ -78,6 +78,9 @@ pub(crate) fn select_sales(by: [sales_hour::Column; 2], condition: Expr) -> Sele
 pub struct TillOfDay {
     pub till: i64,
     pub reported: bool,
+    /// It had not reported at closing, and has sent all of the day since.
+    #[serde(skip)]
+    pub has_caught_up: bool,
     pub at_closing: TillDaySales,
     pub now: TillDaySales,
 }
@@ -173,7 +176,7 @@ async fn closing_figures(
         }
         let at_closing = sold.get(&(day, till)).copied().unwrap_or_default();
         let reported = is_synced || (has_closed && !has_open);
-        rows.push(TillOfDay { till, reported, at_closing, now: at_closing });
+        rows.push(TillOfDay { till, reported, has_caught_up: false, at_closing, now: at_closing });
     }
     Ok(rows)
 }
@@ -210,12 +213,16 @@ pub async fn newest(database: &DatabaseConnection, store: &StoreId, limit: u64) 
     // A till that was unknown at closing counts as not reported.
     let mut tills = BTreeMap::new();
     for (&(day, till), &now) in &sold {
-        tills.insert((day, till), TillOfDay { till, reported: false, at_closing: TillDaySales::default(), now });
+        let at_closing = TillDaySales::default();
+        tills.insert((day, till), TillOfDay { till, reported: false, has_caught_up: false, at_closing, now });
     }
     for closed_day_till::Model { day, till, reported, receipts, sales, returns, .. } in rows {
         let at_closing = TillDaySales { receipts, sales, returns };
         let now = sold.get(&(day, till)).copied().unwrap_or_default();
-        tills.insert((day, till), TillOfDay { till, reported, at_closing, now });
+        tills.insert((day, till), TillOfDay { till, reported, has_caught_up: false, at_closing, now });
+    }
+    for (&(day, till), of_day) in tills.iter_mut().filter(|(_, of_day)| !of_day.reported) {
+        of_day.has_caught_up = has_passed(database, store, till, day).await?;
     }
 
     let closed = days.into_iter().map(|closed_day::Model { day, closed_ms, closed_by, .. }| {
@@ -223,6 +230,21 @@ pub async fn newest(database: &DatabaseConnection, store: &StoreId, limit: u64) 
         ClosedDay { day, closed_ms, closed_by, tills: of_day.map(|(_, till)| till.clone()).collect() }
     });
     Ok(closed.collect())
+}
+
+/// Documents arrive in order, so a till has sent all of a day once it has closed that day's shifts or sold on a later one.
+async fn has_passed(db: &dyn Executor, store: &StoreId, till: i64, day: NaiveDate) -> Result<bool, DbErr> {
+    let of_day = shifts_of(db, store, day).await?.get(&till).copied().unwrap_or_default();
+    let select = "SELECT r.business_day FROM till_state t JOIN receipt r \
+                  ON r.store = t.store AND r.till = t.till AND r.sequence = t.last_sequence WHERE t.store = $1 AND t.till = $2";
+    let last_day: Option<NaiveDate> = db::sql(select, [store.as_str().into(), till.into()]).fetch_value(db).await?;
+    Ok((of_day.has_closed && !of_day.has_open) || last_day.is_some_and(|last_day| last_day > day))
+}
+
+/// Lists the tills whose last known shift is open.
+pub async fn tills_in_shift(db: &dyn Executor, store: &StoreId) -> Result<Vec<i64>, DbErr> {
+    let select = "SELECT till FROM till_state WHERE store = $1 AND shift_open ORDER BY till";
+    db::sql(select, [store.as_str().into()]).fetch_column(db).await
 }
 
 /// The first business day with a shift or a sale after the last closed day.

@@ -9,6 +9,7 @@
 //! - BO-3 A document that does not add up is parked with the reason; it never changes a total.
 //! - BO-4 A return that exceeds its sale is kept and raises an incident: money is never silently lost.
 //! - BO-5 The figures of a closed business day never change; late documents are shown as its correction.
+//! - BO-6 A receipt counts for the day in its row. A correction moves that day and the sums, and leaves its body alone.
 //!
 //! Must never: compute a price or change a receipt.
 
@@ -17,11 +18,13 @@ pub mod answers;
 pub mod commands;
 pub mod copies;
 pub mod customers;
+pub mod day_corrections;
 pub mod days;
 pub mod find_receipt;
 pub mod incidents;
 pub mod ledger;
 mod marks;
+pub mod misdated;
 pub mod now;
 pub mod old;
 pub mod pages;
@@ -49,3 +52,11 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
 
 pub const DAYS_RECOVERY: FeatureRecovery =
     FeatureRecovery { area: "days", comes_back: &[], jumps: &[], loses: &["closed-days"], own_routes: &[] };
+
+pub const CORRECTIONS_RECOVERY: FeatureRecovery = FeatureRecovery {
+    area: day_corrections::AREA,
+    comes_back: &["day-corrections"],
+    jumps: &[],
+    loses: &[],
+    own_routes: &[pages::misdated::PATH, pages::misdated::API_PATH],
+};

@@ -7,6 +7,7 @@ pub mod days;
 mod drill;
 pub mod home;
 pub mod incidents;
+pub mod misdated;
 pub mod query;
 mod report_index;
 pub mod report_view;
@@ -46,11 +47,15 @@ pub struct TradeState {
 }
 
 impl TradeState {
-    /// The date in the store that a report is about, or else in the zone of the business.
-    fn today(&self, arguments: &ReportArguments) -> NaiveDate {
+    /// The clock of the store that a report is about, or else that of the business.
+    fn clock_of(&self, arguments: &ReportArguments) -> Clock {
         let only_allowed = arguments.allowed.only().filter(|codes| codes.len() == 1).map(|codes| codes[0]);
         let store = arguments.store.as_deref().or(only_allowed);
-        store.map_or_else(|| self.clock.today(), |store| self.clock.of_store(store).today())
+        store.map_or_else(|| self.clock.clone(), |store| self.clock.of_store(store))
+    }
+
+    fn today(&self, arguments: &ReportArguments) -> NaiveDate {
+        self.clock_of(arguments).today()
     }
 }
 

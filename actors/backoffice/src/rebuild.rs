@@ -20,7 +20,7 @@ use uuid::Uuid;
 
 use crate::find_receipt::is_closed;
 use crate::totals::taxes::{TaxKey, TaxSums};
-use crate::totals::{CashierSums, DayTotals, ItemSums, Sums};
+use crate::totals::{self, CashierSums, DayTotals, ItemSums, Sums};
 
 /// Receipts read at a time.
 const PAGE_ROWS: u64 = 1_000;
@@ -162,7 +162,7 @@ async fn recompute(
                 store: store.to_owned(),
                 reason: error.to_string(),
             })?;
-            totals.add(&receipt);
+            totals.add(&receipt, row.business_day);
             summary.receipts += 1;
         }
     }
@@ -296,16 +296,7 @@ fn compare_table<K: Ord + std::fmt::Debug, V: PartialEq + std::fmt::Debug>(
 }
 
 async fn remove(transaction: &DatabaseTransaction, store: &str, archived: &[NaiveDate]) -> Result<(), DbErr> {
-    for table in [
-        "sales_store",
-        "sales_cashier",
-        "sales_hour",
-        "sales_item",
-        "sales_tender",
-        "sales_customer",
-        "sales_vat",
-        "sales_tax",
-    ] {
+    for (table, _) in totals::TABLES {
         Query::delete().from_table(table).cond_where(of_store(store, archived)).to_owned().execute(transaction).await?;
     }
     // The chain's sums were made from the wrong ones.

@@ -59,7 +59,7 @@ async fn split(database: &Database, day: NaiveDate, store: String) -> Result<(),
     let mut totals = DayTotals::default();
     for bodies in db::sql(select, key()).fetch_column::<Vec<u8>>(&transaction).await?.chunks(DECODED_AT_ONCE) {
         for receipt in bodies.iter().filter_map(|body| Receipt::from_stored(body).ok()) {
-            totals.add(&receipt);
+            totals.add(&receipt, day);
         }
         tokio::task::yield_now().await;
     }
@@ -93,7 +93,7 @@ pub fn chain(database: Database) -> ChildSpec<PeriodicTask> {
 
 /// Sums the days whose counts equal `previous`, and large days that still change. Returns the counts for the next call.
 ///
-/// A day's sums are stamped with its count of receipts. Counts only grow, so a late receipt outdates the stamp.
+/// A day's sums are stamped with its count of receipts. A late receipt outdates the stamp, and a correction deletes it.
 pub async fn sum_chain(database: &Database, previous: &DailyReceiptCounts) -> Result<DailyReceiptCounts, DbErr> {
     let counted =
         "SELECT business_day, CAST(SUM(receipts) AS BIGINT) AS receipts FROM sales_store GROUP BY business_day";

@@ -32,6 +32,10 @@ pub(crate) struct Sums {
 }
 
 impl Sums {
+    fn negate(&mut self) {
+        *self = Sums { receipts: -self.receipts, sales: -self.sales, returns: -self.returns, vat: -self.vat };
+    }
+
     fn add(&mut self, kind: ReceiptKind, amount: i64, vat: i64) {
         match kind {
             ReceiptKind::Sale => {
@@ -86,6 +90,18 @@ pub(crate) struct DayTotals {
     pub(crate) customers: BTreeMap<(DayKey, String, i64), Sums>,
 }
 
+/// These tables have the sums, each with the column that counts what a row is made of.
+pub(crate) const TABLES: [(&str, &str); 8] = [
+    ("sales_store", "receipts"),
+    ("sales_cashier", "receipts"),
+    ("sales_hour", "receipts"),
+    ("sales_item", "lines"),
+    ("sales_tender", "receipts"),
+    ("sales_customer", "receipts"),
+    ("sales_vat", "receipts"),
+    ("sales_tax", "receipts"),
+];
+
 /// The asset number for money; all others are programmes.
 pub const MONEY: i64 = 0;
 
@@ -100,9 +116,9 @@ fn held_as(receipt: &Receipt) -> Option<&'static str> {
 }
 
 impl DayTotals {
-    /// Add a closed receipt whose sums have been checked.
-    pub(crate) fn add(&mut self, receipt: &Receipt) {
-        let day: DayKey = (receipt.business_day, receipt.store.as_str().to_owned());
+    /// Add a closed receipt whose sums have been checked to the day that it counts for.
+    pub(crate) fn add(&mut self, receipt: &Receipt, day: NaiveDate) {
+        let day: DayKey = (day, receipt.store.as_str().to_owned());
         let held_as = held_as(receipt);
         self.add_total(&day, receipt, held_as.is_none());
         if let Some(word) = held_as {
@@ -204,6 +220,25 @@ impl DayTotals {
             sums.receipts += 1;
             sums.add(receipt.kind, amount, 0);
         }
+    }
+
+    /// Returns the sums that take these out of the tables again.
+    pub(crate) fn negated(mut self) -> DayTotals {
+        let by_day = self.stores.values_mut().chain(self.hours.values_mut()).chain(self.tenders.values_mut());
+        by_day.chain(self.rates.values_mut()).chain(self.customers.values_mut()).for_each(Sums::negate);
+        for cashier in self.cashiers.values_mut() {
+            cashier.sums.negate();
+            cashier.discounts = -cashier.discounts;
+            cashier.without_receipt = -cashier.without_receipt;
+        }
+        for item in self.items.values_mut().flat_map(HashMap::values_mut) {
+            item.sums.negate();
+            item.quantity = -item.quantity;
+        }
+        for sums in self.taxes.values_mut() {
+            *sums = TaxSums { receipts: -sums.receipts, base: -sums.base, exempt: -sums.exempt, tax: -sums.tax };
+        }
+        self
     }
 
     /// Add these sums to the tables.

@@ -83,7 +83,11 @@ impl RelativePeriod {
 
 impl ReportSchedule {
     /// Finds the first such day's `hour` from now on. An hour that the clocks skip means the one after it.
+    /// A report waits until yesterday has ended in every store.
     pub fn next(self, hour: u32, clock: &Clock) -> Option<DateTime<FixedOffset>> {
+        let directory = clock.directory();
+        let stores = directory.stores.keys().map(Some).chain([None]);
+        let hour = stores.map(|store| directory.day_rule(store).first_hour()).fold(hour, u32::max);
         let now = clock.now();
         let days = now.date_naive().iter_days().take(33).filter(|day| self.includes(*day));
         days.filter_map(|day| Some(clock.instant_from(day.and_hms_opt(hour, 0, 0)?))).find(|at| *at > now)
@@ -218,7 +222,7 @@ impl SavedReports {
     /// Writes the file, or returns the statements that queue the mails.
     pub(crate) async fn make(&self, id: &str, owner: &str, saved: &SavedReport) -> Result<Vec<RawSql>, HttpError> {
         let l10n = Localizer::new(&TEXTS, saved.language);
-        let today = self.clock.now().date_naive();
+        let today = self.clock.today();
         let owner = match self.reports.user(owner).await.map_err(HttpError::internal)? {
             Some(user) if user.may(ViewSales) => Principal { language: saved.language, ..user },
             _ => return Err(HttpError::against_rules(l10n.tr("owner-may-not"))),

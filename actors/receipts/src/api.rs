@@ -43,7 +43,7 @@ struct FoundReceipt {
 }
 
 async fn receipt(page: ReceiptsPage, number: Path<ReceiptPath>) -> JsonResult<FoundReceipt> {
-    let LoadedReceipt { kind, receipt } = find(&page, &number).await?;
+    let LoadedReceipt { kind, receipt, .. } = find(&page, &number).await?;
     Ok(JsonResponse::ok(&FoundReceipt { state: kind.as_str(), receipt }))
 }
 

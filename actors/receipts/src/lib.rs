@@ -143,6 +143,8 @@ fn routes() -> Vec<GuardedRoute> {
 struct LoadedReceipt {
     /// Only this tells whether the receipt was cancelled or parked.
     kind: StoredReceiptKind,
+    /// Reports count it for this day, which is the one that it states unless somebody has corrected that.
+    day: chrono::NaiveDate,
     receipt: Receipt,
 }
 

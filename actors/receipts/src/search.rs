@@ -319,7 +319,7 @@ pub(crate) async fn search(
             match body.and_then(|body| from_body(&body)) {
                 Ok(receipt) if receipt_filter.holds_for(&receipt) => {
                     last_ms = at_ms;
-                    found.receipts.push(LoadedReceipt { kind, receipt });
+                    found.receipts.push(LoadedReceipt { kind, day, receipt });
                 }
                 Ok(_) => {}
                 Err(error) => {

@@ -70,7 +70,7 @@ pub(crate) async fn find(
         tracing::error!(number, %error, "a stored receipt cannot be read");
         HttpError::conflict(page.l10n.tr_with("receipt-damaged", [("number", number.into())]))
     })?;
-    Ok(LoadedReceipt { kind: row.kind, receipt })
+    Ok(LoadedReceipt { kind: row.kind, day: row.business_day, receipt })
 }
 
 fn title(page: &ReceiptsPage, loaded: &LoadedReceipt) -> String {
@@ -143,8 +143,8 @@ async fn sections(
     let staff = OperatorNames::load(&page.reader, people).await?;
 
     let mut about = Section::new(l10n.tr("about"));
-    about.facts = facts(l10n, &page.site.directory(), receipt, &staff);
-    about.links = related(page, receipt).await?;
+    about.facts = facts(l10n, &page.site.directory(), loaded, &staff);
+    about.links = related(page, loaded).await?;
     if let Some(order) = &receipt.order {
         let link = page.link("customer-order", "/customer-orders".to_owned());
         about.links.extend(link.map(|(label, list)| (label, format!("{list}/{}", order.id))));
@@ -191,13 +191,19 @@ async fn slip_section(page: &ReceiptsPage, loaded: &LoadedReceipt, copy: Option<
     Ok(section)
 }
 
-fn facts(l10n: &Localizer, directory: &Directory, receipt: &Receipt, staff: &OperatorNames) -> Vec<(String, String)> {
+fn facts(
+    l10n: &Localizer,
+    directory: &Directory,
+    loaded: &LoadedReceipt,
+    staff: &OperatorNames,
+) -> Vec<(String, String)> {
+    let receipt = &loaded.receipt;
     let fiscal = receipt.fiscal.as_ref();
     let till = TillAddress { store: receipt.store.clone(), till: receipt.till };
     let mask_phone = |number: &String| if phone::may_be_phone(number) { phone::masked(number) } else { number.clone() };
     let facts = [
         ("at", Some(format!("{} {}", l10n.day(receipt.at.date_naive()), receipt.at.format("%H:%M:%S")))),
-        ("day", Some(l10n.day(receipt.business_day)).filter(|_| receipt.business_day != receipt.at.date_naive())),
+        ("day", Some(l10n.day(loaded.day)).filter(|_| loaded.day != receipt.at.date_naive())),
         ("store", Some(directory.store_name(receipt.store.as_str()).to_owned())),
         ("till", directory.till_name(&till).map(str::to_owned)),
         ("total", Some(l10n.amount(receipt.total.into(), directory.currency()))),
@@ -212,13 +218,14 @@ fn facts(l10n: &Localizer, directory: &Directory, receipt: &Receipt, staff: &Ope
 }
 
 /// Returns links to the receipt's sale or returns, as far as the visitor may see them, and to its shift.
-async fn related(page: &ReceiptsPage, receipt: &Receipt) -> Result<Vec<(String, String)>, DbErr> {
+async fn related(page: &ReceiptsPage, loaded: &LoadedReceipt) -> Result<Vec<(String, String)>, DbErr> {
+    let LoadedReceipt { receipt, day, .. } = loaded;
     let others = receipts::related(&page.reader, receipt, RELATED_MAX).await?;
     let link = |ReceiptListing { address: TillAddress { store, till }, sequence, .. }| {
         let returned = || page.l10n.tr_with("returned-by", [("number", number(store.as_str(), till, sequence).into())]);
         (if receipt.of.is_some() { page.tr("sale-of") } else { returned() }, address(store.as_str(), till, sequence))
     };
-    let Receipt { store, till, shift, business_day: day, .. } = receipt;
+    let Receipt { store, till, shift, .. } = receipt;
     let of_shift =
         format!("{PATH}?from={day}&to={day}&store={}&till={}&shift={shift}", escaped(store.as_str()), till.0);
     let others = others.into_iter().filter(|other| page.principal.stores.has(other.address.store.as_str())).map(link);

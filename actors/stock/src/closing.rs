@@ -12,7 +12,7 @@ use crate::{Stock, StockError, documents, pending_costs, settings, vat_book};
 const KEY: &str = "closed";
 
 /// The last day of the closed periods.
-pub(crate) async fn closed(db: &dyn Executor) -> Result<Option<NaiveDate>, DbErr> {
+pub async fn closed(db: &dyn Executor) -> Result<Option<NaiveDate>, DbErr> {
     settings::read(db, KEY).await
 }
 

@@ -60,7 +60,7 @@ impl<'a> LedgerBatch<'a> {
             ReceiptKind::Return => StoredReceiptKind::Return,
         };
         self.add_row(receipt, kind, body);
-        self.totals.add(receipt);
+        self.totals.add(receipt, receipt.business_day);
         self.marks.closed(receipt);
         self.add_serials(receipt);
         self.returned.add(receipt);

@@ -187,7 +187,9 @@ impl DayReports<'_> {
     async fn compare(&self, by: &str) -> Result<Comparison, HttpError> {
         let l10n = &self.page.l10n;
         let arguments = ReportArguments { by: Some(by.to_owned()), ..self.arguments.clone() };
-        let data = CompareReport.run(&self.page.reader, &arguments).await.map_err(|error| refused_in(l10n, error))?;
+        let mut data =
+            CompareReport.run(&self.page.reader, &arguments).await.map_err(|error| refused_in(l10n, error))?;
+        crate::reports::gaps::sort_hours(&mut data, self.page.clock_of(&arguments).day_rule());
         let title = l10n.tr_with("sales-by-what", [("by", l10n.tr(&format!("by-{by}")).into())]);
         Ok(Comparison { section: self.section(title, CompareReport.spec().name, &data, &arguments), data })
     }

@@ -65,6 +65,8 @@ struct DaysTemplate<'a> {
     /// The day in the form: the next one to close, or the one that was refused.
     next: Option<String>,
     refusal: Option<String>,
+    /// This sentence names the tills that may still be selling, and cannot be asked.
+    offline_warning: Option<String>,
     /// This sentence confirms that a day was closed.
     done: Option<String>,
     days: Table,
@@ -91,10 +93,21 @@ async fn body<R>(page: &Page<R, BusinessDaysState>) -> Result<DaysTemplate<'_>, 
         may_close: page.may(CloseDays),
         next: days::first_open(reader, &page.store).await.map_err(HttpError::internal)?.map(|day| day.to_string()),
         refusal: None,
+        offline_warning: offline_warning(page).await?,
         done: None,
         days: days_table(page, &closed),
         corrections: corrections(page, &closed),
     })
+}
+
+async fn offline_warning<R>(page: &Page<R, BusinessDaysState>) -> Result<Option<String>, HttpError> {
+    let mut peers = Vec::new();
+    refresh_peers(&page.links, &mut peers).await;
+    let online = Vec::from_iter(peers.iter().filter_map(till_now).filter(|now| now.is_online).map(|now| now.till));
+    let in_shift = days::tills_in_shift(&page.database.reader, &page.store).await.map_err(HttpError::internal)?;
+    let names =
+        Vec::from_iter(in_shift.into_iter().filter(|till| !online.contains(till)).map(|till| till_name(page, till)));
+    Ok((!names.is_empty()).then(|| page.l10n.tr_with("days-offline-in-shift", [("tills", names.join(", ").into())])))
 }
 
 async fn page(page: Page<ViewStores, BusinessDaysState>, query: Query<ClosedQuery>) -> HttpResult {
@@ -173,10 +186,12 @@ fn days_table<R>(page: &Page<R, BusinessDaysState>, days: &[ClosedDay]) -> Table
 }
 
 fn reported_tills<R>(page: &Page<R, BusinessDaysState>, day: &ClosedDay) -> Cell {
-    let missing = day.tills.iter().filter(|till| !till.reported).map(|till| till_name(page, till.till));
+    let missing =
+        day.tills.iter().filter(|till| !till.reported && !till.has_caught_up).map(|till| till_name(page, till.till));
     let missing = missing.collect::<Vec<_>>().join(", ");
     if missing.is_empty() {
-        Cell::text(page.l10n.tr("days-all-tills")).tone("good")
+        let is_late = day.tills.iter().any(|till| till.has_caught_up);
+        Cell::text(page.l10n.tr(if is_late { "days-all-tills-late" } else { "days-all-tills" })).tone("good")
     } else {
         Cell::text(page.l10n.tr_with("days-without-tills", [("tills", missing.into())])).tone("bad")
     }

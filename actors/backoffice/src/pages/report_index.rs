@@ -36,7 +36,8 @@ pub(super) async fn page(page: Page<ViewSales, TradeState>) -> HttpResult {
         });
     }
     layout.panels.retain(|panel| !panel.rows.is_empty());
+    let misdated = page.link("misdated-title", super::misdated::PATH.to_owned());
     let saved = page.link("reports-saved", "/saved-reports".to_owned());
-    layout.actions.extend(saved.map(|(label, href)| PageLink::new(label, href)));
+    layout.actions.extend(saved.into_iter().chain(misdated).map(|(label, href)| PageLink::new(label, href)));
     page.render_sheet(&page.tr("reports-menu"), reports::PATH, &layout)
 }

@@ -19,7 +19,7 @@ use web::texts::Localizer;
 use super::query::{self, ReportForPage, last_days, link, refused_in};
 use super::report_view::{ROWS_SHOWN, ReportChart, ReportTemplate, SwitchLink, table};
 use super::{TradeState, drill};
-use crate::reports::gaps::with_gaps;
+use crate::reports::gaps::{sort_hours, with_gaps};
 use crate::reports::sales::{ItemNames, SALES, names, newest_day};
 
 pub const PATH: &str = "/sales";
@@ -43,6 +43,7 @@ pub async fn page(page: Page<ViewSales, TradeState>, query: Query<query::ReportQ
     arguments.by.take_if(|by| !report.spec.by.contains(&by.as_str()));
     let by = arguments.by.get_or_insert_with(|| report.spec.by[0].to_owned()).clone();
     let directory = page.site.directory();
+    sort_hours(&mut data, page.clock_of(&arguments).day_rule());
     // The chart keeps the order of time, however the table is sorted.
     let charted = with_gaps(&data.with_names(&directory), &arguments, page.today(&arguments)).into_owned();
     let sort = TableSort::parse(&query.sort);

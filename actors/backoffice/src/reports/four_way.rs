@@ -16,6 +16,7 @@ use messages::v1::receipt::Receipt;
 use migrations::trade::shift;
 use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, ExprTrait, FromQueryResult};
+use trade::receipts::{ReceiptKey, StoredReceiptKind};
 use web::report::{
     Report, ReportArguments, ReportError, ReportFuture, ReportParameter, ReportResult, ReportSpec, ReportTable,
     not_too_many,
@@ -73,9 +74,22 @@ struct ReceiptBody {
 struct ShiftReceipt {
     is_closed: bool,
     receipt: Receipt,
+    is_parked: bool,
+    /// It goes on from this parked receipt.
+    recalled: Option<Receipt>,
 }
 
 impl ShiftReceipt {
+    /// A sale that is carried into another shift counts there, but the terminal has taken its payments in this one.
+    fn carried_out(&self, kind: TenderKind) -> Money {
+        let charged = |receipt: &Receipt| -> Money {
+            let of_kind = receipt.tenders.iter().filter(|tender| tender.tender == kind);
+            of_kind.map(|tender| tender.amount + tender.tip()).sum()
+        };
+        let leaving = if self.is_parked { charged(&self.receipt) } else { Money::ZERO };
+        leaving - self.recalled.as_ref().map_or(Money::ZERO, charged)
+    }
+
     /// The money of a correction went through the terminal on the day that it corrects, and that of an online order never did.
     fn bypasses_terminal(&self) -> bool {
         self.is_closed && (self.receipt.correction.is_some() || self.receipt.is_paid_online())
@@ -110,7 +124,7 @@ impl ShiftCounts {
     }
 
     fn expected_at_terminal(&self, kind: TenderKind, receipts: &[ShiftReceipt]) -> Money {
-        let mut expected = self.paid_by(kind);
+        let mut expected = self.paid_by(kind) + receipts.iter().map(|row| row.carried_out(kind)).sum();
         for ShiftReceipt { receipt, .. } in receipts.iter().filter(|row| row.bypasses_terminal()) {
             let paid: Money =
                 receipt.tenders.iter().filter(|tender| tender.tender == kind).map(|tender| tender.amount).sum();
@@ -131,9 +145,21 @@ impl ShiftCounts {
         let values =
             [business_day.into(), last_day(&self.shift).into(), store.into(), till.into(), shift.into(), limit.into()];
         let rows: Vec<ReceiptBody> = not_too_many(db::sql(select, values).fetch_rows(database).await?, DOCUMENTS_MAX)?;
-        rows.iter()
-            .map(|row| Ok(ShiftReceipt { is_closed: is_closed(&row.kind), receipt: read_of(&self.shift, &row.body)? }))
-            .collect()
+        let mut receipts = Vec::new();
+        for row in rows {
+            let receipt: Receipt = read_of(&self.shift, &row.body)?;
+            let recalled = match receipt.recalled {
+                Some(uid) => trade::receipts::find(database, &ReceiptKey::Uid(uid)).await?,
+                None => None,
+            };
+            receipts.push(ShiftReceipt {
+                is_closed: is_closed(&row.kind),
+                is_parked: row.kind == StoredReceiptKind::Parked.as_str(),
+                recalled: recalled.and_then(|parked| parked.decode().ok()),
+                receipt,
+            });
+        }
+        Ok(receipts)
     }
 
     async fn findings(&self, database: &DatabaseConnection) -> Result<Vec<Finding>, ReportError> {
@@ -218,7 +244,7 @@ impl ShiftCounts {
 
         let gap = (reading - expected).abs();
         // A payment without the terminal's proof is suspect, and so is any receipt with just the sum that is missing.
-        let is_suspect = |ShiftReceipt { is_closed, receipt }: &&ShiftReceipt| {
+        let is_suspect = |ShiftReceipt { is_closed, receipt, .. }: &&ShiftReceipt| {
             let mut paid = receipt.tenders.iter().filter(|tender| tender.tender == kind);
             paid.any(|tender| tender.proof.is_none() || tender.amount == gap)
                 || (!is_closed && receipt.kind == ReceiptKind::Sale && receipt.total == gap)

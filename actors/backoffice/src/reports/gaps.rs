@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use chrono::NaiveDate;
+use domain::business_day::DayRule;
 use domain::money::Money;
 use web::charts::BARS_MAX;
 use web::report::{ColumnKind, ReportArguments, ReportCell, ReportTable};
@@ -26,6 +27,13 @@ pub(crate) fn with_gaps<'a>(
     })
 }
 
+/// Puts the night's hours of a report by hour at its end, where they are in a business day.
+pub(crate) fn sort_hours(data: &mut ReportTable, rule: DayRule) {
+    if data.columns.first().is_some_and(|column| column.name == "hour") {
+        data.rows.sort_by_cached_key(|row| row[0].to_string().parse().ok().map(|hour| rule.hour_of_day(hour)));
+    }
+}
+
 fn axis(data: &ReportTable, arguments: &ReportArguments, today: NaiveDate) -> Option<Vec<String>> {
     let first = data.rows.first()?[0].to_string();
     let last = data.rows.last()?[0].to_string();
@@ -33,7 +41,8 @@ fn axis(data: &ReportTable, arguments: &ReportArguments, today: NaiveDate) -> Op
         "hour" => {
             let first: u8 = first.parse().ok()?;
             let last: u8 = last.parse().ok()?;
-            Some((first..=last).map(|hour| format!("{hour:02}")).collect())
+            let last = if last < first { last + 24 } else { last };
+            Some((first..=last).map(|hour| format!("{:02}", hour % 24)).collect())
         }
         "day" => {
             let from = arguments.from.or(first.parse().ok())?;

@@ -27,6 +27,7 @@ use web::report::{ReportArguments, render};
 mod answers;
 mod documents;
 mod marks;
+mod misdated;
 mod parked_receipts;
 mod reconcile;
 mod relay;

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use messages::v1::document::{ReceiptCancelled, ShiftClosed, ShiftOpened, ShiftTotals, TenderTotal, VatTotal};
+use messages::v1::document::{
+    DeviceTotals, ReceiptCancelled, ReceiptParked, ShiftClosed, ShiftOpened, ShiftTotals, TenderTotal, VatTotal,
+};
 
 use super::*;
 
@@ -123,4 +125,30 @@ async fn what_is_missing_or_differs_is_named() {
         2026-11-25,S1,1,1,3,,"turnover at VAT 10: the shift says 40.00 sold and 0.00 returned, its receipts make 30.00 sold and 0.00 returned"
         2026-11-25,S1,1,1,3,,"VAT 10: the shift says 3.64 sold and 0.00 returned, its receipts make 2.73 sold and 0.00 returned"
     "#]].assert_eq(&shop.csv("reconcile", &[]).await);
+}
+
+#[tokio::test]
+async fn a_card_payment_that_is_carried_into_the_next_shift_is_no_difference_at_the_terminal() {
+    let shop = TradeBooks::open().await;
+    let parked = sale("S1", 1, "2026-11-25T21:00:00+03:00", TenderKind::Card, &[("10", "1", "30", "10")]);
+    let paid = sale("S1", 2, "2026-11-25T22:05:00+03:00", TenderKind::Card, &[("10", "1", "30", "10")]);
+    let paid = Receipt { shift: 2, recalled: Some(parked.uid), ..paid };
+    let closed_with = |shift, when, sales: &[Receipt], counted| {
+        let terminals = vec![(TenderKind::Card, Some(money(counted)))];
+        let devices = Some(Box::new(DeviceTotals { terminals, began_settled: true, ..DeviceTotals::default() }));
+        Document::ShiftClosed(Box::new(ShiftClosed { devices, ..closing("S1", 1, shift, when, sales) }))
+    };
+    let documents = [
+        Document::ReceiptParked(Box::new(ReceiptParked { receipt: parked, name: String::new() })),
+        closed_with(1, "2026-11-25T22:00:00+03:00", &[], "30"),
+        Document::ReceiptClosed(Box::new(paid.clone())),
+        closed_with(2, "2026-11-25T23:00:00+03:00", &[paid], "0"),
+    ];
+    shop.apply(&documents.map(|document| shop.received("S1", &document))).await;
+    expect![[r#"
+        day,store,till,shift,journal,office,cashless,terminal,result,document
+        2026-11-25,S1,1,1,0.00,0.00,0.00,30.00,ok,
+        2026-11-25,S1,1,2,30.00,30.00,30.00,0.00,ok,
+    "#]]
+    .assert_eq(&shop.csv("four_way", &[]).await);
 }

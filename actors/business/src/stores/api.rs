@@ -8,7 +8,7 @@ use domain::zone::Zone;
 use messages::v1::business::{Directory, StoreRecord, TillDevices, TillRecord};
 use messages::v1::licence::Product;
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Value, json};
 use web::body::Json;
 use web::http_error::HttpError;
@@ -60,6 +60,13 @@ impl<'a> StoreWithTills<'a> {
     }
 }
 
+/// It is `None` if a program has left the field out, as those do that are older than the field.
+type SentValue<T> = Option<T>;
+
+fn sent<'de, D: Deserializer<'de>, T: Deserialize<'de>>(deserializer: D) -> Result<SentValue<T>, D::Error> {
+    T::deserialize(deserializer).map(Some)
+}
+
 /// A field that is left out becomes empty. A null stands for the value of the business.
 #[derive(Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
@@ -76,8 +83,10 @@ struct StoreFields {
     /// An IANA time zone, such as "Europe/London".
     zone: Option<Zone>,
     product: Option<Product>,
-    /// A business day ends at this hour.
-    day_end_hour: Option<DayEnd>,
+    /// A business day ends at this hour. If it is left out, it stays as it is.
+    #[serde(deserialize_with = "sent")]
+    #[schemars(with = "Option<DayEnd>")]
+    day_end_hour: SentValue<Option<DayEnd>>,
     is_closed: bool,
 }
 
@@ -122,7 +131,9 @@ async fn put_store(
     Json(fields): Json<StoreFields>,
 ) -> JsonResult<StoreWithTills<'static>> {
     let _editing = page.editing.lock().await;
-    let known = subject.store(&page).map(|store| store.code);
+    let known = subject.store(&page);
+    let stored_day_end = known.as_ref().ok().and_then(|store| store.day_end_hour);
+    let known = known.map(|store| store.code);
     let code = known.or_else(|_| joining::new_store_code(&subject.store)).map_err(|error| refusal(&page, error))?;
     let StoreFields { name, address, phone, tax_number, country, language, zone, product, day_end_hour, is_closed } =
         fields;
@@ -136,7 +147,7 @@ async fn put_store(
         language,
         zone,
         product,
-        day_end_hour,
+        day_end_hour: day_end_hour.unwrap_or(stored_day_end),
         is_closed,
     };
     page.records.put_store(&page.principal.name, &store).await.map_err(|error| refusal(&page, error))?;

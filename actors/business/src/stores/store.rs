@@ -227,11 +227,13 @@ pub(super) async fn submit(
 async fn apply_action(
     page: &Page<ManageBusiness, StoresState>,
     store: &StoreRecord,
-    form: &StoreRecordForm,
+    form: &Lenient<StoreRecordForm>,
 ) -> Result<(), FormRejection> {
     let who = &page.principal.name;
     let changed = match form.action.as_str() {
-        "save" => read(store, form)?,
+        "save" if form.pairs.iter().any(|(name, _)| name == day_end::FIELD) => read(store, form)?,
+        // A program that is older than that field must not reset it.
+        "save" => StoreRecord { day_end_hour: store.day_end_hour, ..read(store, form)? },
         "close" => StoreRecord { is_closed: true, ..store.clone() },
         "reopen" => StoreRecord { is_closed: false, ..store.clone() },
         "revoke" => return revoke(page, store).await,

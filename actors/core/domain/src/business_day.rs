@@ -65,6 +65,21 @@ impl DayRule {
             None => open_day.filter(|day| *day == NIGHT_END.day_of(wall)).unwrap_or(wall.date()),
         }
     }
+
+    /// Whether a document of `wall` may count for `day`. The night may go either way, because the hour can be changed.
+    pub fn allows(self, day: NaiveDate, wall: NaiveDateTime) -> bool {
+        [wall.date(), NIGHT_END.day_of(wall), self.day_of(wall, None)].contains(&day)
+    }
+
+    /// Returns the hour of the clock with which a day begins.
+    pub fn first_hour(self) -> u32 {
+        self.end.map_or(0, |end| end.0.into())
+    }
+
+    /// Counts on past midnight, so that a day's hours are in their order: 01:00 is 25 if the day ends at 04:00.
+    pub fn hour_of_day(self, clock_hour: u32) -> u32 {
+        if clock_hour < self.first_hour() { clock_hour + 24 } else { clock_hour }
+    }
 }
 
 #[cfg(test)]
@@ -84,6 +99,20 @@ mod tests {
             assert_eq!(day(Some(DayEnd::MIDNIGHT), "2026-12-01T00:00:00", open_day), "2026-12-01");
         }
         assert_eq!(DayEnd::try_from(12), Err(BadDayEnd));
+    }
+
+    #[test]
+    fn a_document_is_misdated_only_if_no_usual_hour_gives_its_day() {
+        let allows = |end, wall: &str| DayRule { end }.allows("2026-11-30".parse().unwrap(), wall.parse().unwrap());
+        for (wall, at_midnight, at_nine) in [
+            ("2026-11-29T23:59:59", false, false),
+            ("2026-11-30T00:00:00", true, true),
+            ("2026-12-01T05:59:59", true, true),
+            ("2026-12-01T08:00:00", false, true),
+            ("2026-12-01T16:00:00", false, false),
+        ] {
+            assert_eq!((allows(Some(DayEnd::MIDNIGHT), wall), allows(Some(DayEnd(9)), wall)), (at_midnight, at_nine));
+        }
     }
 
     #[test]

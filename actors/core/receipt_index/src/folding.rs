@@ -120,6 +120,13 @@ pub async fn audit(database: &Database) -> Result<(), DbErr> {
     Ok(())
 }
 
+/// Has one day's segments made again, because receipts have moved to it or from it.
+pub async fn read_again(db: &dyn Executor, day: NaiveDate) -> Result<(), DbErr> {
+    let mark = "INSERT INTO receipt_index_day AS d (business_day, version, unread_before_ms) VALUES ($1, 1, $2) \
+                ON CONFLICT (business_day) DO UPDATE SET version = d.version + 1, unread_before_ms = $2";
+    db::sql(mark, [day.into(), i64::MAX.into()]).execute(db).await.map(drop)
+}
+
 /// Has all segments made again from the receipts, in the background.
 pub async fn start_over(db: &dyn Executor) -> Result<(), DbErr> {
     let mark = "UPDATE receipt_index_day SET version = version + 1, unread_before_ms = $1";

@@ -77,7 +77,7 @@ fn section(page: &SavedReportsPage, StoredReport { id, owner, report, due_ms, er
     section.facts =
         facts.into_iter().filter(|(_, value)| !value.is_empty()).map(|(name, value)| (l10n.tr(name), value)).collect();
 
-    let query = report.query_on(page.clock.now().date_naive());
+    let query = report.query_on(page.clock.today());
     let path = format!("/reports/{}", escaped(&report.report));
     let address = with_query(&path, query.iter().map(|(name, value)| (name.as_str(), value.as_str())));
     section.links.push((l10n.tr("open"), address));
@@ -148,7 +148,7 @@ async fn check_report(page: &SavedReportsPage, report: &SavedReport) -> Result<(
         return Err(HttpError::against_rules(page.tr("owner-may-not")));
     }
 
-    let today = page.clock.now().date_naive();
+    let today = page.clock.today();
     page.reports.run(&page.principal, &report.report, report.query_on(today)).await?;
     Ok(())
 }

@@ -86,6 +86,10 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         GET /stores
         GET /live/stores
         GET /incidents
+        GET /misdated-receipts
+        POST /misdated-receipts
+        GET /api/v1/misdated-receipts
+        POST /api/v1/misdated-receipts
         GET /receipts
         GET /receipts/{store}/{till}/{sequence}
         POST /receipts/{store}/{till}/{sequence}

@@ -3,7 +3,8 @@
 use std::ops::RangeInclusive;
 
 use askama::Template;
-use chrono::{NaiveDate, Timelike};
+use chrono::{NaiveDate, NaiveDateTime, Timelike};
+use domain::business_day::DayRule;
 use domain::money::Money;
 use web::charts::{self, ChartPoint, ChartShape};
 use web::components::{KeyFigure, Trend};
@@ -50,7 +51,10 @@ impl SalesSummary {
         let ComparedSales { now, before } = &sums.over_time;
         let points = match sums.period {
             HomePeriod::Today => return SalesSummary::of_today(page, chain, sums),
-            HomePeriod::Yesterday => hour_points(now, before, DAY_HOURS),
+            HomePeriod::Yesterday => {
+                let rule = page.clock_of(&sums.arguments).day_rule();
+                hour_points(&in_day_order(now, rule), &in_day_order(before, rule), rule.first_hour() + DAY_HOURS)
+            }
             HomePeriod::Week | HomePeriod::FourWeeks => day_points(l10n, sums),
         };
         let first = sums.arguments.first_day();
@@ -76,6 +80,8 @@ impl SalesSummary {
                 chain.stores.iter().filter_map(|store| store.now.by_hour.get(&hour.into())).copied().sum();
             now.extend((sold.receipts > 0).then(|| (hour_key(hour), sold)));
         }
+        let rule = page.clock_of(&sums.arguments).day_rule();
+        let now = in_day_order(&now, rule);
         let is_reporting =
             chain.stale_ms.is_none() && chain.stores.iter().all(|store| store.contact != ContactStatus::Offline);
         let total = (is_reporting || !now.is_empty()).then(|| now.values().copied().sum());
@@ -85,22 +91,26 @@ impl SalesSummary {
         let first = trading().map(|store| store.day).min().unwrap_or(today);
         let last = trading().map(|store| store.day).max().unwrap_or(today);
         let local_times = trading().map(|store| page.clock.of_store(&store.code).now().naive_local());
-        let hour = local_times.min().map_or(0, |at| if at.date() > last { DAY_HOURS } else { at.hour() });
+        let hours_since =
+            |at: NaiveDateTime| if at.date() > last { DAY_HOURS + at.hour().min(rule.first_hour()) } else { at.hour() };
+        let hour = local_times.min().map_or(0, hours_since);
 
-        let before = &sums.over_time.before;
+        let before = &in_day_order(&sums.over_time.before, rule);
         let days = days_text(l10n, first, last);
         if before.is_empty() || first != today || last != today {
             let subtitle = l10n.tr_with("home-today", [("days", days.into())]);
             let points = hour_points(&now, &SalesByKey::new(), hour);
             return SalesSummary { subtitle, total, points, ..SalesSummary::default() };
         }
-        // The hours before the day's end are its last.
-        let day_ends = trading().filter_map(|store| page.clock.of_store(&store.code).day_rule().end);
-        let first_hour = day_ends.map(|end| end.time().hour()).max().unwrap_or(0).min(hour);
-        let finished =
-            |sales: &SalesByKey| sales.range(hour_key(first_hour)..hour_key(hour)).map(|(_, sold)| *sold).sum();
+        let finished = |sales: &SalesByKey| sales.range(..hour_key(hour)).map(|(_, sold)| *sold).sum();
         SalesSummary {
-            subtitle: l10n.tr_with("home-today-compared", [("days", days.into()), ("time", hour_label(hour).into())]),
+            subtitle: l10n.tr_with(
+                "home-today-compared",
+                [
+                    ("days", days.into()),
+                    ("time", hour_label(if hour > DAY_HOURS { hour - DAY_HOURS } else { hour }).into()),
+                ],
+            ),
             total,
             compared_now: finished(&now),
             // A store that is cut off would look like a fall in sales.
@@ -162,6 +172,11 @@ fn net_at(sales: &SalesByKey, key: &str) -> Money {
     Money::from_minor(sales.get(key).map_or(0, |sold| sold.net()))
 }
 
+/// Gives the hours after midnight the keys from 24 on.
+fn in_day_order(by_hour: &SalesByKey, rule: DayRule) -> SalesByKey {
+    by_hour.iter().filter_map(|(key, sold)| Some((hour_key(rule.hour_of_day(key.parse().ok()?)), *sold))).collect()
+}
+
 /// The line ends at `current_hour`, or at the last sale if that is later.
 fn hour_points(now: &SalesByKey, before: &SalesByKey, current_hour: u32) -> Vec<ChartPoint> {
     let hours = || now.keys().chain(before.keys()).filter_map(|key| key.parse::<u32>().ok());
@@ -170,7 +185,7 @@ fn hour_points(now: &SalesByKey, before: &SalesByKey, current_hour: u32) -> Vec<
     let last = hours().fold(*USUAL_HOURS.end(), u32::max);
     let line_end = now.keys().filter_map(|key| key.parse().ok()).fold(current_hour, u32::max);
     let point = |hour| ChartPoint {
-        label: hour_label(hour),
+        label: hour_label(hour % DAY_HOURS),
         amount: (hour <= line_end).then(|| net_at(now, &hour_key(hour))),
         before: (!before.is_empty()).then(|| net_at(before, &hour_key(hour))),
     };

@@ -98,6 +98,13 @@ fn the_owner_changes_every_answer_later_but_not_the_currency_of_past_sales() {
         let is_renamed = async || (!owner.page("/business/stores").await.contains("Corner Grocer")).then_some(());
         until("its only store follows", is_renamed).await;
         assert_eq!(day_end().await, 4, "a form without the field leaves it");
+        for (sent, hour) in [
+            (json!({ "name": "Mill Grocer", "day_end_hour": 5 }), json!(5)),
+            (json!({ "name": "Mill Grocer" }), json!(5)),
+            (json!({ "name": "Mill Grocer", "day_end_hour": null }), json!(null)),
+        ] {
+            assert_eq!(owner.send_json(Method::PUT, "/api/v1/stores/S0001", &sent).await["day_end_hour"], hour);
+        }
 
         owner.post("/settings/taxes", &taxes("23 %")).await.expect("saved");
         let page = owner.post("/settings/taxes", &taxes("23")[..5]).await.expect_err("bread has that class");

@@ -1,0 +1,249 @@
+//! Moves receipts to another business day, because the day that they state is wrong.
+//!
+//! The head office keeps the corrections as a dataset, and every server applies them to its own ledger. So they also
+//! reach receipts that arrive again after a restore.
+
+use std::cell::Cell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use chrono::NaiveDate;
+use db::changes::{self, LoggedChange};
+use db::database::Database;
+use db::trail::Redo;
+use db::writes::Writes;
+use db::{Executor, QueryExt};
+use domain::ids::{StoreId, TillAddress, TillId};
+use domain::numbers::NumberSet;
+use link::datasets;
+use messages::codec::to_body;
+use messages::v1::catalogue::DAY_CORRECTIONS;
+use migrations::trade::receipt;
+use program::feature::NodeContext;
+use program::recovery::RedoOutcome;
+use runtime::periodic_task::PeriodicTask;
+use runtime::spec::ChildSpec;
+use schemars::JsonSchema;
+use sea_orm::{DatabaseTransaction, DbErr, Value};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use tokio::time::Instant;
+use uuid::Uuid;
+
+use crate::find_receipt::is_closed;
+use crate::reports::best_sellers;
+use crate::totals::{self, DayTotals};
+
+/// Its entries in the log of changes have this area.
+pub(crate) const AREA: &str = "receipt_days";
+const REDO: &str = "day_correction";
+/// A transaction moves so many, because new receipts wait for it.
+const RECEIPTS_AT_ONCE: i64 = 200;
+const CHECK_INTERVAL: Duration = Duration::from_secs(10);
+/// The wait until receipts that have arrived again are looked for. It doubles from the first to the last.
+const REPEAT_FIRST: Duration = Duration::from_secs(20);
+const REPEAT_LAST: Duration = Duration::from_secs(6 * 3_600);
+const IN_RANGE: &str = "store = $1 AND till = $2 AND sequence BETWEEN $3 AND $4";
+
+/// Says that a till's receipts from `first` to `last` count for `day`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(inline)]
+pub struct DayCorrection {
+    #[schemars(with = "String")]
+    pub store: StoreId,
+    #[schemars(with = "u32")]
+    pub till: TillId,
+    pub first: i64,
+    pub last: i64,
+    pub day: NaiveDate,
+}
+
+/// A row of the dataset. Of two that name one receipt, the one with the later id holds.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct StoredCorrection {
+    id: Uuid,
+    pub correction: DayCorrection,
+    /// The first of the receipts counted for this day before.
+    pub day_before: NaiveDate,
+    pub at_ms: i64,
+    pub who: String,
+}
+
+impl DayCorrection {
+    pub fn address(&self) -> TillAddress {
+        TillAddress { store: self.store.clone(), till: self.till }
+    }
+
+    /// Returns the values of [`IN_RANGE`], and the day as `$5`.
+    fn values(&self) -> Vec<Value> {
+        let till = i64::from(self.till.0);
+        vec![self.store.as_str().into(), till.into(), self.first.into(), self.last.into(), self.day.into()]
+    }
+
+    /// Lists the other days that its receipts count for now, the earliest first.
+    pub async fn days_left(&self, db: &dyn Executor) -> Result<Vec<NaiveDate>, DbErr> {
+        let select =
+            format!("SELECT DISTINCT business_day FROM receipt WHERE {IN_RANGE} AND business_day <> $5 ORDER BY 1");
+        db::sql(select, self.values()).fetch_column(db).await
+    }
+}
+
+/// Returns the corrections in the order in which they were made.
+pub async fn all(db: &dyn Executor) -> Result<Vec<StoredCorrection>, DbErr> {
+    let mut corrections: Vec<StoredCorrection> = Vec::new();
+    datasets::read::scan(db, DAY_CORRECTIONS, |_, correction| corrections.push(correction)).await?;
+    corrections.sort_by_key(|correction| correction.id);
+    Ok(corrections)
+}
+
+/// Logs a correction at the head office, and applies it there. If no receipt would move, it does nothing.
+pub async fn make(database: &Database, correction: DayCorrection, who: &str, at_ms: i64) -> Result<(), DbErr> {
+    let transaction = database.begin().await?;
+    datasets::create_and_lock(&transaction, DAY_CORRECTIONS).await?;
+    let Some(&day_before) = correction.days_left(&transaction).await?.first() else { return Ok(()) };
+    let stored = StoredCorrection { id: Uuid::now_v7(), correction, day_before, at_ms, who: who.to_owned() };
+    put(&transaction, &stored).await?;
+
+    let DayCorrection { store, till, first, last, day } = &stored.correction;
+    let subject = format!("{store}/{till}-{first}…{last}");
+    let change = LoggedChange::between(AREA, &subject, &json!({ "day": day_before }), &json!({ "day": day }));
+    let change = LoggedChange { store: store.to_string(), ..change }.redone_by(Redo::step(REDO, &stored));
+    changes::write(&transaction, who, at_ms, [change]).await?;
+    transaction.commit().await?;
+    apply(database, &stored.correction).await
+}
+
+async fn put(transaction: &DatabaseTransaction, stored: &StoredCorrection) -> Result<(), DbErr> {
+    datasets::put(transaction, DAY_CORRECTIONS, vec![(stored.id.to_string(), to_body(stored))]).await.map(drop)
+}
+
+/// A restored head office makes its lost corrections again.
+pub fn redo_after_restores(context: &NodeContext) {
+    let database = context.database.clone();
+    context.restore_steps.redo(REDO, async move |stored: StoredCorrection| {
+        let transaction = database.begin().await?;
+        put(&transaction, &stored).await?;
+        transaction.commit().await?;
+        Ok(RedoOutcome::Done)
+    });
+}
+
+#[derive(Clone, Copy)]
+struct LastPass {
+    version: u64,
+    at: Instant,
+    repeat_after: Duration,
+}
+
+/// Applies the corrections whenever they change, and then ever more seldom.
+pub fn follower(database: Database) -> ChildSpec<PeriodicTask> {
+    let last_pass: Cell<Option<LastPass>> = Cell::default();
+    PeriodicTask::spec("trade/day-corrections", Duration::ZERO, CHECK_INTERVAL, async move || {
+        let version = datasets::version(&database.reader, DAY_CORRECTIONS).await?;
+        let repeat_after = match last_pass.get().filter(|last| last.version == version) {
+            Some(last) if last.at.elapsed() < last.repeat_after => return Ok(()),
+            Some(last) => (last.repeat_after * 2).min(REPEAT_LAST),
+            None => REPEAT_FIRST,
+        };
+        apply_all(&database).await?;
+        last_pass.set(Some(LastPass { version, at: Instant::now(), repeat_after }));
+        Ok::<(), DbErr>(())
+    })
+}
+
+pub async fn apply_all(database: &Database) -> Result<(), DbErr> {
+    let mut decided: BTreeMap<TillAddress, NumberSet> = BTreeMap::new();
+    for StoredCorrection { correction, .. } in all(&database.reader).await?.into_iter().rev() {
+        let by_later = decided.entry(correction.address()).or_default();
+        for (first, last) in by_later.gaps(correction.last).into_iter().filter(|(_, last)| *last >= correction.first) {
+            apply(database, &DayCorrection { first: first.max(correction.first), last, ..correction.clone() }).await?;
+        }
+        by_later.insert_all(correction.first, correction.last);
+    }
+    Ok(())
+}
+
+async fn apply(database: &Database, correction: &DayCorrection) -> Result<(), DbErr> {
+    let select = format!("SELECT * FROM receipt WHERE {IN_RANGE} AND business_day <> $5 ORDER BY sequence LIMIT $6");
+    let mut rest = correction.clone();
+    if rest.days_left(&database.reader).await?.is_empty() {
+        return Ok(());
+    }
+    loop {
+        let transaction = database.begin().await?;
+        // Every process of a head office follows the corrections.
+        datasets::lock(&transaction, DAY_CORRECTIONS).await?;
+        let values = rest.values().into_iter().chain([RECEIPTS_AT_ONCE.into()]);
+        let rows: Vec<receipt::Model> = db::sql(select.clone(), values).fetch_rows(&transaction).await?;
+        let Some(last) = rows.last().map(|row| row.sequence) else { return Ok(()) };
+        move_receipts(&transaction, &DayCorrection { last, ..rest.clone() }, &rows).await?;
+        transaction.commit().await?;
+        rest.first = last + 1;
+    }
+}
+
+/// `rows` are those receipts of `correction` that count for another day.
+async fn move_receipts(
+    transaction: &DatabaseTransaction,
+    correction: &DayCorrection,
+    rows: &[receipt::Model],
+) -> Result<(), DbErr> {
+    let mut leaving = DayTotals::default();
+    let mut coming = DayTotals::default();
+    for row in rows.iter().filter(|row| is_closed(&row.kind)) {
+        let receipt = messages::v1::receipt::Receipt::from_stored(&row.body)
+            .map_err(|error| DbErr::Custom(format!("receipt {} cannot be read: {error}", row.uid)))?;
+        leaving.add(&receipt, row.business_day);
+        coming.add(&receipt, correction.day);
+    }
+    let mut writes = Writes::new(transaction);
+    leaving.negated().write(&mut writes).await?;
+    coming.write(&mut writes).await?;
+    writes.flush().await?;
+
+    let days_left = BTreeSet::from_iter(rows.iter().map(|row| row.business_day));
+    for day in &days_left {
+        for table in ["receipt", "voided_line"] {
+            let update = format!("UPDATE {table} SET business_day = $5 WHERE {IN_RANGE} AND business_day = $6");
+            db::sql(update, correction.values().into_iter().chain([(*day).into()])).execute(transaction).await?;
+        }
+        for (table, count) in totals::TABLES {
+            let delete = format!("DELETE FROM {table} WHERE business_day = $1 AND store = $2 AND {count} <= 0");
+            db::sql(delete, [(*day).into(), correction.store.as_str().into()]).execute(transaction).await?;
+        }
+    }
+    for shift in BTreeSet::from_iter(rows.iter().map(|row| row.shift)) {
+        follow_with_shift(transaction, correction, shift, &days_left).await?;
+    }
+    for day in days_left.into_iter().chain([correction.day]) {
+        db::sql("DELETE FROM sales_chain_day WHERE business_day = $1", [day.into()]).execute(transaction).await?;
+        best_sellers::drop_rankings_since(transaction, day).await?;
+        receipt_index::folding::read_again(transaction, day).await?;
+    }
+    Ok(())
+}
+
+/// A shift whose own day was wrong begins on the first day of its receipts, and its audit notes go with it.
+async fn follow_with_shift(
+    transaction: &DatabaseTransaction,
+    correction: &DayCorrection,
+    shift: i64,
+    days_left: &BTreeSet<NaiveDate>,
+) -> Result<(), DbErr> {
+    const OF_SHIFT: &str = "store = $1 AND till = $2 AND shift = $3";
+    let key = || [Value::from(correction.store.as_str()), i64::from(correction.till.0).into(), shift.into()];
+    let select =
+        |table| db::sql(format!("SELECT DISTINCT business_day FROM {table} WHERE {OF_SHIFT} ORDER BY 1"), key());
+    let stated: Option<NaiveDate> = select("shift").fetch_value(transaction).await?;
+    let of_receipts: Vec<NaiveDate> = select("receipt").fetch_column(transaction).await?;
+    let Some((stated, &first)) = stated.zip(of_receipts.first()) else { return Ok(()) };
+
+    let is_left_empty = days_left.contains(&stated) && !of_receipts.contains(&stated);
+    if is_left_empty || first < stated {
+        for table in ["shift", "audit"] {
+            let update = format!("UPDATE {table} SET business_day = $4 WHERE {OF_SHIFT} AND business_day = $5");
+            db::sql(update, key().into_iter().chain([first.into(), stated.into()])).execute(transaction).await?;
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,101 @@
+//! Receipts that count for a wrong day are found and moved, and nothing else about them changes.
+
+use backoffice::day_corrections::{self, DayCorrection};
+use backoffice::misdated::{self, MisdatingCause};
+use backoffice::rebuild::RebuildScope;
+use chrono::NaiveDate;
+use runtime::clock::Clock;
+
+use super::*;
+
+fn day(text: &str) -> NaiveDate {
+    text.parse().unwrap()
+}
+
+fn stating(business_day: &str, sequence: u64, when: &str) -> Receipt {
+    let receipt = sale("S1", sequence, when, TenderKind::Cash, &[("10", "1", "10", "10")]);
+    Receipt { business_day: day(business_day), ..receipt }
+}
+
+/// Overlapping shifts have kept 30 November going, and receipts 6 and 7 were made under a clock that was a year ahead.
+fn receipts() -> Vec<Receipt> {
+    vec![
+        stating("2026-11-30", 1, "2026-11-30T15:00:00+03:00"),
+        stating("2026-11-30", 2, "2026-12-01T01:30:00+03:00"),
+        stating("2026-11-30", 3, "2026-12-01T16:00:00+03:00"),
+        stating("2026-11-30", 4, "2026-12-01T17:00:00+03:00"),
+        stating("2026-11-30", 5, "2026-12-02T09:00:00+03:00"),
+        stating("2027-12-03", 6, "2027-12-03T09:00:00+03:00"),
+        stating("2027-12-03", 7, "2027-12-03T09:05:00+03:00"),
+        stating("2026-12-03", 8, "2026-12-03T09:10:00+03:00"),
+    ]
+}
+
+impl TradeBooks {
+    async fn misdated(&self) -> Vec<misdated::MisdatedRun> {
+        let clock = Clock::by_hand(at("2026-12-05T12:00:00+03:00"));
+        misdated::find(&self.database.reader, &StoreId::new("S1").unwrap(), &clock).await.unwrap()
+    }
+
+    async fn move_to(&self, first: i64, last: i64, to: &str) {
+        let correction =
+            DayCorrection { store: StoreId::new("S1").unwrap(), till: TillId(1), first, last, day: day(to) };
+        day_corrections::make(&self.database, correction, "admin", 0).await.unwrap();
+    }
+
+    async fn receipts_by_day(&self) -> Vec<(NaiveDate, i64)> {
+        let select = "SELECT business_day, receipts FROM sales_store ORDER BY 1";
+        let summary = rebuild::rebuild(&self.database, false, RebuildScope::Everything).await.unwrap();
+        assert_eq!(summary.told, Vec::<String>::new(), "every table of sums agrees with the receipts");
+        scratch::rows(&self.database.reader, select, []).await.unwrap()
+    }
+}
+
+#[tokio::test]
+async fn invariant_bo6_a_correction_moves_the_day_and_the_sums_and_leaves_the_receipts_alone() {
+    let shop = TradeBooks::open().await;
+    shop.receipts(&receipts()).await;
+    let bodies = async || {
+        scratch::rows::<Vec<u8>>(&shop.database.reader, "SELECT body FROM receipt ORDER BY sequence", []).await
+    };
+    let stored = bodies().await.unwrap();
+
+    let runs = shop.misdated().await;
+    let found =
+        Vec::from_iter(runs.iter().map(|run| (run.proposal.first, run.proposal.last, run.proposal.day, run.cause)));
+    let expected = [
+        (6, 7, day("2026-12-03"), MisdatingCause::WrongClock),
+        (3, 4, day("2026-12-01"), MisdatingCause::OtherTime),
+        (5, 5, day("2026-12-02"), MisdatingCause::OtherTime),
+    ];
+    assert_eq!(found, expected);
+    assert_eq!(runs[0].total, money("20"));
+
+    for run in runs.into_iter().flat_map(|run| [run.clone(), run]) {
+        day_corrections::make(&shop.database, run.proposal, "admin", 0).await.unwrap();
+    }
+    let by_day = [(day("2026-11-30"), 2), (day("2026-12-01"), 2), (day("2026-12-02"), 1), (day("2026-12-03"), 3)];
+    assert_eq!(shop.receipts_by_day().await, by_day);
+    assert_eq!(day_corrections::all(&shop.database.reader).await.unwrap().len(), 3, "a repeat is not logged");
+    assert_eq!(shop.misdated().await, []);
+    assert_eq!(bodies().await.unwrap(), stored);
+    assert_eq!(shop.receipts(&receipts()).await, vec![ApplyOutcome::Duplicate; 8]);
+}
+
+#[tokio::test]
+async fn the_later_of_two_corrections_holds_also_for_receipts_that_arrive_again() {
+    let shop = TradeBooks::open().await;
+    let receipts = &receipts()[..5];
+    shop.receipts(&[&receipts[..2], &receipts[4..]].concat()).await;
+    shop.move_to(2, 5, "2026-12-01").await;
+    shop.move_to(4, 5, "2026-12-02").await;
+
+    shop.receipts(&receipts[2..4]).await;
+    for _ in 0..2 {
+        day_corrections::apply_all(&shop.database).await.unwrap();
+        assert_eq!(
+            shop.receipts_by_day().await,
+            [(day("2026-11-30"), 1), (day("2026-12-01"), 2), (day("2026-12-02"), 2)]
+        );
+    }
+}
