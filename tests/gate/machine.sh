@@ -3,7 +3,7 @@
 
 # Programs and their Debian packages.
 programs=(
-    "chromium chromium"
+    "chromium-headless-shell chromium-headless-shell"
     "chromedriver chromium-driver"
     "initdb postgresql"
     "nats-server nats-server"

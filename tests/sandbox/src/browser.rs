@@ -1,6 +1,6 @@
 //! A real Chromium, driven by WebDriver.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -20,6 +20,13 @@ async fn call(method: Method, address: &str, body: Value) -> Result<Value, Value
     if is_done { Ok(value) } else { Err(value) }
 }
 
+/// It has Chromium's engine without its windows, and takes a third of the processor time. The driver needs its whole path.
+fn headless_shell() -> PathBuf {
+    let folders = std::env::var_os("PATH").unwrap_or_default();
+    let mut places = std::env::split_paths(&folders).map(|folder| folder.join("chromium-headless-shell"));
+    places.find(|program| program.exists()).expect("chromium-headless-shell is installed")
+}
+
 impl Browser {
     pub async fn open(folder: &Path) -> Browser {
         Browser::open_with(folder, &[]).await
@@ -32,13 +39,17 @@ impl Browser {
         driver.listens(port).await;
         // Over a pipe the browser ends with its driver. Tests may run as root, who gets no sandbox.
         let profile = format!("--user-data-dir={}", folder.join("chromium").display());
-        let plain = ["--headless", "--no-sandbox", "--remote-debugging-pipe", "--disable-dev-shm-usage", "--lang=en"];
+        let plain =
+            ["--disable-gpu", "--no-sandbox", "--remote-debugging-pipe", "--disable-dev-shm-usage", "--lang=en"];
         // A click does not wait for smooth scrolling.
         let args =
             [&plain[..], &["--force-prefers-reduced-motion", "--window-size=1280,900", &profile], flags].concat();
         let at = format!("http://127.0.0.1:{port}/session");
-        let wanted =
-            json!({ "goog:chromeOptions": { "args": args }, "timeouts": { "script": crate::PATIENCE.as_millis() } });
+        let wanted = json!({
+            "browserName": "chrome-headless-shell",
+            "goog:chromeOptions": { "binary": headless_shell(), "args": args },
+            "timeouts": { "script": crate::PATIENCE.as_millis() },
+        });
         let made = call(Method::POST, &at, json!({ "capabilities": { "alwaysMatch": wanted } }))
             .await
             .expect("Chromium starts");

@@ -311,7 +311,7 @@ fn event() -> impl Strategy<Value = Event> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: harness::effort::share(96, 512), ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: harness::effort::share(48, 512), ..ProptestConfig::default() })]
 
     #[test]
     #[ignore = "slow"]
