@@ -336,9 +336,22 @@ fn each_node_links_again_from_a_backup_that_is_older_than_every_archive() {
         let of_new_till = shop.numbers.keys().filter(|(till, _)| *till == 2).map(|(_, number)| *number);
         assert!(of_new_till.max() > Some(1_005), "its numbers have jumped");
 
+        // Each till's archive now begins with the closing of a shift, which it keeps nowhere else.
         shop.age(40).await;
+        shop.trade_a_day(1).await;
+        let before_gap = shop.path("before the gap");
+        shop.stop().await;
+        Machine::Till(1).copy(&shop.path("data"), &before_gap);
+        shop.start().await;
         shop.suffer(&[Mishap::Restored(Machine::HeadOffice), Mishap::Restored(Machine::Store)]).await;
-        assert_eq!(shop.sold.len(), 12);
+        let stored = scratch::rows::<(i64, i64, i64)>(&shop.database(Machine::HeadOffice).reader, counts, []).await;
+        assert_eq!(stored.expect("it is read"), [(14, 4, 2)]);
+
+        // The till gets that closing again, and it must not end the shift that followed.
+        Machine::Till(1).copy(&before_gap, &shop.path("backup"));
+        shop.suffer(&[Mishap::Restored(Machine::Till(1))]).await;
+        shop.step(1, json!({"do": "sign_on", "operator": "9", "pin": "9999"})).await;
+        shop.must(1, json!({"do": "cash_in", "amount": "5.00", "reason": "change"})).await;
         shop.stop().await;
     });
 }

@@ -101,8 +101,8 @@ impl<'a> Requester<'a> {
         let unknown = || AnswerError::UnknownRequester(name.to_owned());
         match peer.role {
             PeerRole::Till => {
-                let (store, till) = name.rsplit_once('/').ok_or_else(unknown)?;
-                Ok(Requester { name, store, till: Some(till.parse().map_err(|_| unknown())?) })
+                let address = peer.till().ok_or_else(unknown)?;
+                Ok(Requester { name, store: peer.store_code(), till: Some(address.till.0.into()) })
             }
             PeerRole::Store => Ok(Requester { name, store: name, till: None }),
             PeerRole::Hq => Err(unknown()),

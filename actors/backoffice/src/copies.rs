@@ -13,7 +13,6 @@ use sea_orm::{DbErr, EntityTrait, Value};
 use trade::feed::{self, FeedPage};
 use trade::receipts::{StoredReceipt, StoredReceiptKind};
 use trade::{audit, cash, shifts};
-use uuid::Uuid;
 
 const PAGE_ROWS: usize = 200;
 /// An empty database gets a till's shifts of so long before its last one, as far as they have [`RECENT_RECEIPTS`].
@@ -80,11 +79,14 @@ impl TillLedger<'_> {
     /// A shift has its opening, its receipts, its notes and its closing, in this order.
     async fn after(self, mut position: StoredPosition) -> Result<Vec<DocumentCopy>, DbErr> {
         loop {
-            let taken = NumberSet::below(narrow::<_, i64>(position.receipt)? + 1);
-            let receipts = feed::receipts(self.db, self.page(&taken, i64::MAX - 1)).await?;
+            let last_sent: i64 = narrow(position.receipt)?;
             let shift = i64::from(position.shift);
-            let next_receipt_shift = receipts.first().map(|first| first.shift);
+            let select = "SELECT shift FROM receipt WHERE store = $1 AND till = $2 AND sequence > $3 \
+                          ORDER BY sequence LIMIT 1";
+            let next_receipt_shift = self.number(select, &[last_sent]).await?;
             if next_receipt_shift.is_some_and(|first| first <= shift) {
+                let taken = NumberSet::below(last_sent + 1);
+                let receipts = feed::receipts(self.db, self.page(&taken, i64::MAX - 1)).await?;
                 let of_shift = receipts.into_iter().take_while(|receipt| receipt.shift <= shift);
                 let copies = self.copies_of(of_shift, &mut position).await?;
                 if copies.is_empty() {
@@ -105,7 +107,11 @@ impl TillLedger<'_> {
             let Some(next) = next_stored.into_iter().chain(next_receipt_shift).min() else { return Ok(Vec::new()) };
             position = StoredPosition { shift: narrow(next)?, notes: 0, ..position };
             if let Some(opened) = shifts::openings(self.db, self.page(&NumberSet::below(next), next)).await?.pop() {
-                return Ok(vec![copy(opened.at.timestamp_millis(), Document::ShiftOpened(opened), position)]);
+                return Ok(vec![DocumentCopy::new(
+                    opened.at.timestamp_millis(),
+                    Document::ShiftOpened(opened),
+                    position,
+                )]);
             }
         }
     }
@@ -128,7 +134,6 @@ impl TillLedger<'_> {
                 tracing::error!(till = %self.till, number = stored.sequence, "a damaged receipt is not sent again");
                 continue;
             };
-            copies.extend(Document::recall_by(&receipt).map(|recall| copy(stored.at_ms, recall, before)));
             let document = match stored.kind {
                 StoredReceiptKind::Sale | StoredReceiptKind::Return => Document::ReceiptClosed(Box::new(receipt)),
                 StoredReceiptKind::Cancelled => Document::ReceiptCancelled(Box::new(ReceiptCancelled { receipt })),
@@ -138,7 +143,7 @@ impl TillLedger<'_> {
                     Document::ReceiptParked(Box::new(ReceiptParked { receipt, name }))
                 }
             };
-            copies.push(copy(stored.at_ms, document, *position));
+            copies.extend(DocumentCopy::of_receipt(document, before));
         }
         Ok(copies)
     }
@@ -165,13 +170,10 @@ impl TillLedger<'_> {
         let closed = closing.and_then(|closing| closing.decode().ok()?);
         let position = StoredPosition { notes: StoredPosition::ALL_NOTES, ..position };
         Ok(Vec::from_iter(
-            closed.map(|closed| copy(closed.at.timestamp_millis(), Document::ShiftClosed(closed), position)),
+            closed
+                .map(|closed| DocumentCopy::new(closed.at.timestamp_millis(), Document::ShiftClosed(closed), position)),
         ))
     }
-}
-
-fn copy(created_ms: i64, document: Document, position: StoredPosition) -> DocumentCopy {
-    DocumentCopy { id: Uuid::now_v7(), created_ms, document, position }
 }
 
 fn narrow<From: TryInto<To>, To>(number: From) -> Result<To, DbErr> {

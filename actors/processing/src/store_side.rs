@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use db::database::Database;
 use domain::numbers::NumberSet;
-use link::apply::{Peer, PeerRole};
+use link::apply::Peer;
 use link::requests::{
     AuthoriseRpc, IdentifyRpc, ReleaseRpc, RequestRefusal, RequestRouter, Responder, TillOperationsRpc,
 };
@@ -55,10 +55,7 @@ pub fn account_router(root_client: RootClient) -> RequestRouter {
 }
 
 fn till_of(peer: &Peer) -> Result<u32, RequestRefusal> {
-    let till = match peer.role {
-        PeerRole::Till => peer.name.rsplit_once('/').and_then(|(_, till)| till.parse().ok()),
-        _ => None,
-    };
+    let till = peer.till().map(|address| address.till.0);
     till.ok_or_else(|| RequestRefusal::Other(format!("\"{}\" is no till", peer.name)))
 }
 

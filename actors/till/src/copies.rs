@@ -7,7 +7,6 @@ use futures_util::future::BoxFuture;
 use link::gaps::{DocumentCopy, StoredDocuments, StoredExtent, StoredPosition};
 use messages::v1::document::{Document, ReceiptCancelled, ReceiptParked};
 use sea_orm::DbErr;
-use uuid::Uuid;
 
 use crate::store::{self, EndedReceipt};
 
@@ -44,11 +43,9 @@ async fn extent(db: &dyn Executor) -> Result<StoredExtent, DbErr> {
 async fn copies_after(db: &dyn Executor, mut position: StoredPosition) -> Result<Vec<DocumentCopy>, DbErr> {
     let mut copies = Vec::new();
     for ended in store::ended_after(db, position.receipt, PAGE_RECEIPTS).await? {
-        let created_ms = ended.receipt.at.timestamp_millis();
-        let copy = |document, position| DocumentCopy { id: Uuid::now_v7(), created_ms, document, position };
-        copies.extend(Document::recall_by(&ended.receipt).map(|recall| copy(recall, position)));
-        position.receipt = ended.receipt.sequence;
-        copies.push(copy(document_of(db, ended).await?, position));
+        let sequence = ended.receipt.sequence;
+        copies.extend(DocumentCopy::of_receipt(document_of(db, ended).await?, position));
+        position.receipt = sequence;
     }
     Ok(copies)
 }

@@ -117,7 +117,7 @@ async fn restore_documents(transaction: &DatabaseTransaction, documents: &[Recei
     writes.flush().await
 }
 
-/// After a gap, the same receipt or cash movement may come once more.
+/// After a gap, a document may come once more, and later than those that followed it.
 async fn is_known(
     transaction: &DatabaseTransaction,
     state: &PersistedState,
@@ -128,7 +128,13 @@ async fn is_known(
         return Ok(store::ended(transaction, receipt.uid).await?.is_some());
     }
     let is_from_before_backup = state.latest_ms.is_some_and(|latest_ms| received.created_ms <= latest_ms);
-    Ok(matches!(document, Document::CashMoved(_)) && received.origin.is_copy() && is_from_before_backup)
+    let may_be_known = match document {
+        Document::CashMoved(_) => received.origin.is_copy(),
+        Document::ShiftOpened(opened) => opened.shift <= state.status.last_shift,
+        Document::ShiftClosed(closed) => closed.totals.shift < state.status.last_shift,
+        _ => false,
+    };
+    Ok(may_be_known && is_from_before_backup)
 }
 
 async fn restore_receipt(

@@ -47,17 +47,14 @@ impl PeerRole {
 
 impl Peer {
     /// Returns `None` unless it is a till.
-    pub(crate) fn till(&self) -> Option<TillAddress> {
+    pub fn till(&self) -> Option<TillAddress> {
         TillAddress::parse(&self.name).filter(|_| self.role == PeerRole::Till)
     }
 
     /// Whether this node may deliver documents from `origin`: a till only its own, a store those of its tills.
     pub fn speaks_for(&self, origin: &Origin) -> bool {
         match self.role {
-            PeerRole::Till => {
-                let Some((store, till)) = self.name.rsplit_once('/') else { return false };
-                store == origin.store.as_str() && till.parse() == Ok(origin.till.0)
-            }
+            PeerRole::Till => self.till().is_some_and(|own| own.store == origin.store && own.till == origin.till),
             PeerRole::Store => self.name == origin.store.as_str(),
             PeerRole::Hq => false,
         }

@@ -7,7 +7,7 @@
 //! - LK-12 A position is skipped only after the copies are committed: in the outbox, or in the node that lacked them.
 
 use db::Executor;
-use domain::ids::{TillAddress, TillId};
+use domain::ids::{StoreId, TillAddress, TillId};
 use futures_util::future::BoxFuture;
 use messages::v1::document::Document;
 use sea_orm::DbErr;
@@ -63,6 +63,22 @@ pub struct DocumentCopy {
     pub position: StoredPosition,
 }
 
+impl DocumentCopy {
+    /// Copies a document that is known by its contents, and so may have a new id.
+    pub fn new(created_ms: i64, document: Document, position: StoredPosition) -> DocumentCopy {
+        DocumentCopy { id: Uuid::now_v7(), created_ms, document, position }
+    }
+
+    /// Copies the document that ends a receipt, after the recall with which that receipt may have begun.
+    pub fn of_receipt(ending: Document, before: StoredPosition) -> Vec<DocumentCopy> {
+        let Some(receipt) = ending.receipt() else { return Vec::new() };
+        let created_ms = receipt.at.timestamp_millis();
+        let after = StoredPosition { receipt: receipt.sequence, ..before };
+        let recall = Document::recall_by(receipt).map(|recall| DocumentCopy::new(created_ms, recall, before));
+        recall.into_iter().chain([DocumentCopy::new(created_ms, ending, after)]).collect()
+    }
+}
+
 /// What the node above has of one till.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct TillHolding {
@@ -98,17 +114,21 @@ pub(crate) async fn copies_after(
         if bytes > BATCH_BYTES_MAX && !page.documents.is_empty() {
             break;
         }
-        // A parked document is known by its sequence, so each copy needs its own.
-        let sequence = Origin::FIRST_COPY + rand::random_range(0..Origin::FIRST_COPY);
         page.documents.push(ReceivedDocument {
             id: found.id,
             type_id: found.document.type_id(),
             schema: SCHEMA,
-            origin: Origin { store: till.store.clone(), till: till.till, sequence, chain: chain::START },
+            origin: origin_of_copy(till.store.clone(), till.till),
             created_ms: found.created_ms,
             body,
         });
         page.end = found.position;
     }
     Ok(page)
+}
+
+pub(crate) fn origin_of_copy(store: StoreId, till: TillId) -> Origin {
+    // A parked document is known by its sequence, so each copy needs its own.
+    let sequence = Origin::FIRST_COPY + rand::random_range(0..Origin::FIRST_COPY);
+    Origin { store, till, sequence, chain: chain::START }
 }

@@ -146,7 +146,7 @@ pub(crate) async fn skip(
         return Err(TakeError::Overtaken);
     }
     if let Some(till) = peer.till() {
-        skip_till(transaction, &till, place).await?;
+        skip_origin(transaction, &till, place).await?;
     }
     Ok(begin_again_at(transaction, &peer.name, place).await?)
 }
@@ -157,15 +157,25 @@ pub(crate) async fn skip_till(
     till: &TillAddress,
     place: ChainPosition,
 ) -> Result<(), DbErr> {
+    if skip_origin(transaction, till, place).await? {
+        begin_again_at(transaction, &till.to_string(), place).await?;
+    }
+    Ok(())
+}
+
+/// Returns false if the head of the till's chain is at `place` already, or further.
+async fn skip_origin(
+    transaction: &DatabaseTransaction,
+    till: &TillAddress,
+    place: ChainPosition,
+) -> Result<bool, DbErr> {
     let key = till_key(&till.store, till.till);
     let mut heads = OriginHeads::lock_tills(transaction, [key.clone()]).await?;
-    if !heads.skip_to(key, place) {
-        return Ok(());
-    }
-    begin_again_at(transaction, &till.to_string(), place).await?;
+    let is_behind = heads.skip_to(key, place);
     let mut writes = Writes::new(transaction);
     heads.write(&mut writes).await?;
-    writes.flush().await
+    writes.flush().await?;
+    Ok(is_behind)
 }
 
 /// An archive has no holes, so what it has from before a gap is deleted.

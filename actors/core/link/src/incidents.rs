@@ -25,13 +25,12 @@ pub(crate) async fn record_incident(
     about: &str,
     text: String,
 ) -> Result<(), DbErr> {
-    let (store, till) = peer.name.split_once('/').unwrap_or((&peer.name, "0"));
     let identity = format!("{kind} {about} {text}");
     let row = incident::ActiveModel {
         id: Set(Uuid::new_v5(&Uuid::NAMESPACE_OID, identity.as_bytes())),
         at_ms: Set(Utc::now().timestamp_millis()),
-        store: Set(store.to_owned()),
-        till: Set(till.parse().unwrap_or(0)),
+        store: Set(peer.store_code().to_owned()),
+        till: Set(peer.till().map_or(0, |address| address.till.0.into())),
         kind: Set(kind.to_owned()),
         text: Set(text),
     };

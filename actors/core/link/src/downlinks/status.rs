@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use chrono::Utc;
+use domain::ids::TillAddress;
 use runtime::reference::{ActorRef, SendError};
 use serde::{Deserialize, Serialize};
 
@@ -92,8 +93,7 @@ pub struct PeerStatus {
 impl PeerStatus {
     /// Its number, if it is a till.
     pub fn till(&self) -> Option<u32> {
-        let (_, number) = self.name.rsplit_once('/')?;
-        number.parse().ok()
+        TillAddress::parse(&self.name).map(|address| address.till.0)
     }
 
     pub(super) fn new(peer: &Peer, hello: &Hello, from: String, session: u64) -> PeerStatus {

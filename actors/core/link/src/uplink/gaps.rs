@@ -12,7 +12,7 @@ use super::UplinkContext;
 use super::session::{UplinkError, unexpected};
 use crate::chain::{ChainPosition, number, signed};
 use crate::connection::Connection;
-use crate::document::DOCUMENTS;
+use crate::document::{DOCUMENTS, NumberedDocument};
 use crate::frame::{AskCopies, AskTills, Frame, Skip};
 use crate::gaps::{self, StoredDocuments, StoredPosition, TillHolding};
 use crate::outbox::{self, narrow};
@@ -87,6 +87,13 @@ impl GapCrossing<'_> {
         // The archive may have documents that are not stored in any other way.
         let archived = archive::after(&database.reader, archive::OWN, self.applied.sequence).await?;
         let place = archived.first().map_or(acked, |first| first.place);
+        // The chain before the first of them is not known. So the cursor skips that one too, and it follows as a copy.
+        if let Some(NumberedDocument { mut document, .. }) = archived.into_iter().next() {
+            document.origin = gaps::origin_of_copy(document.origin.store, document.origin.till);
+            let transaction = database.begin().await?;
+            outbox::append_copies(&transaction, vec![document], me.till().as_ref()).await?;
+            transaction.commit().await?;
+        }
         self.connection.send(&Frame::Skip(Skip {
             channel: DOCUMENTS,
             sequence: place.sequence,
