@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use backoffice::commands::TradeCommand;
+use backoffice::day_corrections::DatedSums;
 use backoffice::now::{TradePorts, TradeWatch};
 use backoffice::pages::{TradeState, misdated};
 use business::records::BusinessRecords;
@@ -137,7 +138,7 @@ fn trade(context: &mut NodeContext, deps: &HqDeps, links: &DownlinksHandle) -> R
             backoffice::indexing::OFFICE_INTERVAL,
             context.partitions.clone(),
         ));
-        context.tree.child(backoffice::day_corrections::follower(context.database.clone()));
+        context.tree.child(backoffice::day_corrections::follower(dated_sums(context)));
         context.tree.child(backoffice::abandoned_shifts::watch(context));
     }
 
@@ -148,6 +149,10 @@ fn trade(context: &mut NodeContext, deps: &HqDeps, links: &DownlinksHandle) -> R
     Ok(Some(pages.reports(ReportRegistry::with_homes(HOMES))))
 }
 
+fn dated_sums(context: &NodeContext) -> DatedSums {
+    DatedSums { database: context.database.clone(), of_features: &[promotions::move_results] }
+}
+
 fn day_corrections(context: &mut NodeContext, deps: &HqDeps) -> Registration {
     backoffice::day_corrections::redo_after_restores(context);
     let reader = context.database.reader.clone();
@@ -156,7 +161,7 @@ fn day_corrections(context: &mut NodeContext, deps: &HqDeps) -> Registration {
         async move { stock::closed_until(&reader).await }.boxed()
     };
     Ok(Some(misdated::pages(misdated::MisdatedState {
-        database: context.database.clone(),
+        sums: dated_sums(context),
         clock: context.clock.clone(),
         closed_until: Arc::new(closed_until),
         published: deps.published.clone(),

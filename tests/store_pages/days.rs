@@ -133,7 +133,9 @@ fn a_till_that_is_away_for_days_holds_up_no_closing_and_corrects_its_day_later()
         assert_eq!(store.close_day(&analyst, "2026-06-01").await.0, StatusCode::FORBIDDEN);
         store.close_shift(TILLS[1], 2).await;
         store.sees(&TILLS[..2]).await;
-        assert!(store.page("/days", &session).await.contains("value=\"2026-06-01\""), "the day that comes next");
+        let page = store.page("/days", &session).await;
+        assert!(page.contains("value=\"2026-06-01\""), "the day that comes next");
+        assert!(page.contains("These tills are offline with an open shift: 3."), "{page}");
         assert_eq!(store.close_day(&session, "2026-06-01").await.0, StatusCode::SEE_OTHER);
         let page = store.page("/days?closed=2026-06-01", &session).await;
         assert!(page.contains("Business day 1 Jun 2026 is closed."), "{page}");

@@ -15,9 +15,11 @@ use db::writes::Writes;
 use db::{Executor, QueryExt};
 use domain::ids::{StoreId, TillAddress, TillId};
 use domain::numbers::NumberSet;
+use futures_util::future::BoxFuture;
 use link::datasets;
 use messages::codec::to_body;
 use messages::v1::catalogue::DAY_CORRECTIONS;
+use messages::v1::receipt::Receipt;
 use migrations::trade::receipt;
 use program::feature::NodeContext;
 use program::recovery::RedoOutcome;
@@ -96,9 +98,20 @@ pub async fn all(db: &dyn Executor) -> Result<Vec<StoredCorrection>, DbErr> {
     Ok(corrections)
 }
 
+/// Moves another feature's sums of paid receipts from the first day to the second, in the transaction of a correction.
+pub type MoveSums =
+    for<'a> fn(&'a DatabaseTransaction, Vec<&'a Receipt>, NaiveDate, NaiveDate) -> BoxFuture<'a, Result<(), DbErr>>;
+
+/// All that a server keeps by the day of a receipt.
+#[derive(Clone)]
+pub struct DatedSums {
+    pub database: Database,
+    pub of_features: &'static [MoveSums],
+}
+
 /// Logs a correction at the head office, and applies it there. If no receipt would move, it does nothing.
-pub async fn make(database: &Database, correction: DayCorrection, who: &str, at_ms: i64) -> Result<(), DbErr> {
-    let transaction = database.begin().await?;
+pub async fn make(sums: &DatedSums, correction: DayCorrection, who: &str, at_ms: i64) -> Result<(), DbErr> {
+    let transaction = sums.database.begin().await?;
     datasets::create_and_lock(&transaction, DAY_CORRECTIONS).await?;
     let Some(&day_before) = correction.days_left(&transaction).await?.first() else { return Ok(()) };
     let stored = StoredCorrection { id: Uuid::now_v7(), correction, day_before, at_ms, who: who.to_owned() };
@@ -110,7 +123,7 @@ pub async fn make(database: &Database, correction: DayCorrection, who: &str, at_
     let change = LoggedChange { store: store.to_string(), ..change }.redone_by(Redo::step(REDO, &stored));
     changes::write(&transaction, who, at_ms, [change]).await?;
     transaction.commit().await?;
-    apply(database, &stored.correction).await
+    apply(sums, &stored.correction).await
 }
 
 async fn put(transaction: &DatabaseTransaction, stored: &StoredCorrection) -> Result<(), DbErr> {
@@ -136,34 +149,35 @@ struct LastPass {
 }
 
 /// Applies the corrections whenever they change, and then ever more seldom.
-pub fn follower(database: Database) -> ChildSpec<PeriodicTask> {
+pub fn follower(sums: DatedSums) -> ChildSpec<PeriodicTask> {
     let last_pass: Cell<Option<LastPass>> = Cell::default();
     PeriodicTask::spec("trade/day-corrections", Duration::ZERO, CHECK_INTERVAL, async move || {
-        let version = datasets::version(&database.reader, DAY_CORRECTIONS).await?;
+        let version = datasets::version(&sums.database.reader, DAY_CORRECTIONS).await?;
         let repeat_after = match last_pass.get().filter(|last| last.version == version) {
             Some(last) if last.at.elapsed() < last.repeat_after => return Ok(()),
             Some(last) => (last.repeat_after * 2).min(REPEAT_LAST),
             None => REPEAT_FIRST,
         };
-        apply_all(&database).await?;
+        apply_all(&sums).await?;
         last_pass.set(Some(LastPass { version, at: Instant::now(), repeat_after }));
         Ok::<(), DbErr>(())
     })
 }
 
-pub async fn apply_all(database: &Database) -> Result<(), DbErr> {
+pub async fn apply_all(sums: &DatedSums) -> Result<(), DbErr> {
     let mut decided: BTreeMap<TillAddress, NumberSet> = BTreeMap::new();
-    for StoredCorrection { correction, .. } in all(&database.reader).await?.into_iter().rev() {
+    for StoredCorrection { correction, .. } in all(&sums.database.reader).await?.into_iter().rev() {
         let by_later = decided.entry(correction.address()).or_default();
         for (first, last) in by_later.gaps(correction.last).into_iter().filter(|(_, last)| *last >= correction.first) {
-            apply(database, &DayCorrection { first: first.max(correction.first), last, ..correction.clone() }).await?;
+            apply(sums, &DayCorrection { first: first.max(correction.first), last, ..correction.clone() }).await?;
         }
         by_later.insert_all(correction.first, correction.last);
     }
     Ok(())
 }
 
-async fn apply(database: &Database, correction: &DayCorrection) -> Result<(), DbErr> {
+async fn apply(sums: &DatedSums, correction: &DayCorrection) -> Result<(), DbErr> {
+    let database = &sums.database;
     let select = format!("SELECT * FROM receipt WHERE {IN_RANGE} AND business_day <> $5 ORDER BY sequence LIMIT $6");
     let mut rest = correction.clone();
     if rest.days_left(&database.reader).await?.is_empty() {
@@ -176,33 +190,67 @@ async fn apply(database: &Database, correction: &DayCorrection) -> Result<(), Db
         let values = rest.values().into_iter().chain([RECEIPTS_AT_ONCE.into()]);
         let rows: Vec<receipt::Model> = db::sql(select.clone(), values).fetch_rows(&transaction).await?;
         let Some(last) = rows.last().map(|row| row.sequence) else { return Ok(()) };
-        move_receipts(&transaction, &DayCorrection { last, ..rest.clone() }, &rows).await?;
+        let receipts = Vec::from_iter(rows.into_iter().map(MovingReceipt::read));
+        for readable in receipts.split(Option::is_none) {
+            move_receipts(&transaction, sums.of_features, correction, &Vec::from_iter(readable.iter().flatten()))
+                .await?;
+        }
         transaction.commit().await?;
         rest.first = last + 1;
     }
 }
 
-/// `rows` are those receipts of `correction` that count for another day.
+struct MovingReceipt {
+    sequence: i64,
+    shift: i64,
+    counts_for: NaiveDate,
+    /// Only a sale or a return has sums to move.
+    paid: Option<Receipt>,
+}
+
+impl MovingReceipt {
+    /// Returns `None` for a damaged receipt. It stays with its sums, because nobody can tell what they are.
+    fn read(row: receipt::Model) -> Option<MovingReceipt> {
+        let Ok(paid) = is_closed(&row.kind).then(|| Receipt::from_stored(&row.body)).transpose() else {
+            tracing::error!(
+                store = row.store,
+                till = row.till,
+                number = row.sequence,
+                "a damaged receipt keeps its day"
+            );
+            return None;
+        };
+        Some(MovingReceipt { sequence: row.sequence, shift: row.shift, counts_for: row.business_day, paid })
+    }
+}
+
+/// No other receipt between the first and the last of `rows` counts for a wrong day.
 async fn move_receipts(
     transaction: &DatabaseTransaction,
-    correction: &DayCorrection,
-    rows: &[receipt::Model],
+    of_features: &[MoveSums],
+    whole: &DayCorrection,
+    rows: &[&MovingReceipt],
 ) -> Result<(), DbErr> {
+    let (Some(first), Some(last)) = (rows.first(), rows.last()) else { return Ok(()) };
+    let correction = &DayCorrection { first: first.sequence, last: last.sequence, ..whole.clone() };
     let mut leaving = DayTotals::default();
     let mut coming = DayTotals::default();
-    for row in rows.iter().filter(|row| is_closed(&row.kind)) {
-        let receipt = messages::v1::receipt::Receipt::from_stored(&row.body)
-            .map_err(|error| DbErr::Custom(format!("receipt {} cannot be read: {error}", row.uid)))?;
-        leaving.add(&receipt, row.business_day);
-        coming.add(&receipt, correction.day);
+    for row in rows {
+        let Some(receipt) = &row.paid else { continue };
+        leaving.add(receipt, row.counts_for);
+        coming.add(receipt, correction.day);
     }
     let mut writes = Writes::new(transaction);
     leaving.negated().write(&mut writes).await?;
     coming.write(&mut writes).await?;
     writes.flush().await?;
 
-    let days_left = BTreeSet::from_iter(rows.iter().map(|row| row.business_day));
+    let days_left = BTreeSet::from_iter(rows.iter().map(|row| row.counts_for));
     for day in &days_left {
+        for move_sums in of_features {
+            let of_day = rows.iter().filter(|row| row.counts_for == *day).filter_map(|row| row.paid.as_ref());
+            move_sums(transaction, Vec::from_iter(of_day), *day, correction.day).await?;
+        }
         for table in ["receipt", "voided_line"] {
             let update = format!("UPDATE {table} SET business_day = $5 WHERE {IN_RANGE} AND business_day = $6");
             db::sql(update, correction.values().into_iter().chain([(*day).into()])).execute(transaction).await?;

@@ -195,7 +195,12 @@ async fn insert_closed_day(db: &dyn Executor, store: &StoreId, closed: &ClosedDa
 }
 
 /// Closed days, newest first, with any changes since closing.
-pub async fn newest(database: &DatabaseConnection, store: &StoreId, limit: u64) -> Result<Vec<ClosedDay>, DbErr> {
+pub async fn newest(
+    database: &DatabaseConnection,
+    store: &StoreId,
+    today: NaiveDate,
+    limit: u64,
+) -> Result<Vec<ClosedDay>, DbErr> {
     let days = closed_day::Entity::find()
         .filter(closed_day::Column::Store.eq(store.as_str()))
         .order_by_desc(closed_day::Column::Day)
@@ -222,7 +227,7 @@ pub async fn newest(database: &DatabaseConnection, store: &StoreId, limit: u64) 
         tills.insert((day, till), TillOfDay { till, reported, has_caught_up: false, at_closing, now });
     }
     for (&(day, till), of_day) in tills.iter_mut().filter(|(_, of_day)| !of_day.reported) {
-        of_day.has_caught_up = has_passed(database, store, till, day).await?;
+        of_day.has_caught_up = has_passed(database, store, till, day, today).await?;
     }
 
     let closed = days.into_iter().map(|closed_day::Model { day, closed_ms, closed_by, .. }| {
@@ -233,12 +238,19 @@ pub async fn newest(database: &DatabaseConnection, store: &StoreId, limit: u64) 
 }
 
 /// Documents arrive in order, so a till has sent all of a day once it has closed that day's shifts or sold on a later one.
-async fn has_passed(db: &dyn Executor, store: &StoreId, till: i64, day: NaiveDate) -> Result<bool, DbErr> {
+/// A receipt of a day after `today` proves nothing, because its clock was wrong.
+async fn has_passed(
+    db: &dyn Executor,
+    store: &StoreId,
+    till: i64,
+    day: NaiveDate,
+    today: NaiveDate,
+) -> Result<bool, DbErr> {
     let of_day = shifts_of(db, store, day).await?.get(&till).copied().unwrap_or_default();
     let select = "SELECT r.business_day FROM till_state t JOIN receipt r \
                   ON r.store = t.store AND r.till = t.till AND r.sequence = t.last_sequence WHERE t.store = $1 AND t.till = $2";
     let last_day: Option<NaiveDate> = db::sql(select, [store.as_str().into(), till.into()]).fetch_value(db).await?;
-    Ok((of_day.has_closed && !of_day.has_open) || last_day.is_some_and(|last_day| last_day > day))
+    Ok((of_day.has_closed && !of_day.has_open) || last_day.is_some_and(|last_day| last_day > day && last_day <= today))
 }
 
 /// Lists the tills whose last known shift is open.

@@ -38,6 +38,7 @@ use web::texts::{Language, Localizer, Texts};
 
 use crate::book::PromotionBook;
 pub use crate::catalogue::rules as published_rules;
+pub use crate::tally::move_results;
 
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "promotions",

@@ -1,6 +1,6 @@
 //! What receipts with promotions do at the head office, in the transaction that applies them: they settle their claims,
 //! and add to each promotion's results. That transaction has checked the leases of its stores, and results are kept by
-//! store, so no two processes add to the same row.
+//! store, so no two processes add new receipts to the same row.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -165,33 +165,68 @@ async fn report_overuse(
     incidents::write(transaction, incident.into()).await
 }
 
-async fn add_to_results(transaction: &DatabaseTransaction, receipts: &[EndedReceipt<'_>]) -> Result<(), DbErr> {
-    let mut sums: BTreeMap<(u32, NaiveDate, &str), DaySums> = BTreeMap::new();
-    for receipt in paid(receipts) {
-        let sign = if receipt.kind == ReceiptKind::Sale { 1 } else { -1 };
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct ResultsKey<'a> {
+    promotion: u32,
+    day: NaiveDate,
+    store: &'a str,
+}
+
+/// What some paid receipts change in the results.
+#[derive(Default)]
+struct ResultsChange<'a>(BTreeMap<ResultsKey<'a>, DaySums>);
+
+impl<'a> ResultsChange<'a> {
+    /// `times` is 1, or -1 for a receipt that leaves the day.
+    fn count(&mut self, receipt: &'a Receipt, day: NaiveDate, times: i64) {
+        let is_sale = receipt.kind == ReceiptKind::Sale;
+        let sign = if is_sale { times } else { -times };
         let mut counted = BTreeSet::new();
         for line in receipt.lines.iter().filter(|line| !line.voided) {
-            for (id, given) in line.promotions() {
-                let sum = sums.entry((id, receipt.business_day, receipt.store.as_str())).or_default();
-                sum.receipts += i64::from(counted.insert(id) && sign > 0);
+            for (promotion, given) in line.promotions() {
+                let sum = self.0.entry(ResultsKey { promotion, day, store: receipt.store.as_str() }).or_default();
+                sum.receipts += times * i64::from(counted.insert(promotion) && is_sale);
                 sum.sales += sign * line.amount.minor();
                 sum.given += sign * given.minor().clamp(-AMOUNT_MAX, AMOUNT_MAX);
             }
         }
     }
 
-    let mut values = Vec::new();
-    for ((id, day, store), DaySums { receipts, sales, given }) in sums {
-        values.extend([
-            Value::from(i64::from(id)),
-            day.into(),
-            store.into(),
-            receipts.into(),
-            sales.into(),
-            given.into(),
-        ]);
+    async fn write(self, transaction: &DatabaseTransaction) -> Result<(), DbErr> {
+        let mut values = Vec::new();
+        for (ResultsKey { promotion, day, store }, DaySums { receipts, sales, given }) in self.0 {
+            values.extend([Value::from(i64::from(promotion)), day.into(), store.into()]);
+            values.extend([receipts, sales, given].map(Value::from));
+        }
+        bulk::write(transaction, &RESULTS, values).await
     }
-    bulk::write(transaction, &RESULTS, values).await
+}
+
+async fn add_to_results(transaction: &DatabaseTransaction, receipts: &[EndedReceipt<'_>]) -> Result<(), DbErr> {
+    let mut change = ResultsChange::default();
+    for receipt in paid(receipts) {
+        change.count(receipt, receipt.business_day, 1);
+    }
+    change.write(transaction).await
+}
+
+/// Follows a correction that moves paid receipts to another business day.
+pub fn move_results<'a>(
+    transaction: &'a DatabaseTransaction,
+    receipts: Vec<&'a Receipt>,
+    from: NaiveDate,
+    to: NaiveDate,
+) -> BoxFuture<'a, Result<(), DbErr>> {
+    Box::pin(async move {
+        let mut change = ResultsChange::default();
+        for receipt in receipts {
+            change.count(receipt, from, -1);
+            change.count(receipt, to, 1);
+        }
+        change.write(transaction).await?;
+        let delete = "DELETE FROM sales_promotion WHERE business_day = $1 AND receipts = 0 AND sales = 0 AND given = 0";
+        db::sql(delete, [from.into()]).execute(transaction).await.map(drop)
+    })
 }
 
 impl Apply for Tally {

@@ -51,6 +51,7 @@ misdated-move-all-sure = Move the listed receipts to the proposed days?
 misdated-by-hand = Move receipts by their numbers
 misdated-by-hand-note = Use this if a till showed a wrong date that looks possible, or to change an earlier correction.
 misdated-till = Number of the till
+misdated-numbers = Receipt numbers
 misdated-first = First receipt
 misdated-last = Last receipt
 misdated-day = Day on which they were made

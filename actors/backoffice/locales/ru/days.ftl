@@ -51,6 +51,7 @@ misdated-move-all-sure = Перенести эти чеки в предлага�
 misdated-by-hand = Перенести чеки по номерам
 misdated-by-hand-note = Это нужно, если на кассе стояла неверная, но правдоподобная дата, или чтобы изменить прежний перенос.
 misdated-till = Номер кассы
+misdated-numbers = Номера чеков
 misdated-first = Первый чек
 misdated-last = Последний чек
 misdated-day = День, когда они пробиты

@@ -51,6 +51,7 @@ misdated-move-all-sure = Перенести ці чеки в пропонова�
 misdated-by-hand = Перенести чеки за номерами
 misdated-by-hand-note = Це потрібно, якщо на касі стояла хибна, але правдоподібна дата, або щоб змінити попереднє перенесення.
 misdated-till = Номер каси
+misdated-numbers = Номери чеків
 misdated-first = Перший чек
 misdated-last = Останній чек
 misdated-day = День, коли їх пробито

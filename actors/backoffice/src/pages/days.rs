@@ -87,7 +87,8 @@ struct ToClose {
 async fn body<R>(page: &Page<R, BusinessDaysState>) -> Result<DaysTemplate<'_>, HttpError> {
     let l10n = &page.l10n;
     let reader = &page.database.reader;
-    let closed = days::newest(reader, &page.store, DAYS_MAX).await.map_err(HttpError::internal)?;
+    let today = page.clock.of_store(page.store.as_str()).today();
+    let closed = days::newest(reader, &page.store, today, DAYS_MAX).await.map_err(HttpError::internal)?;
     Ok(DaysTemplate {
         l10n,
         may_close: page.may(CloseDays),

@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use actix_web::web::Query;
 use chrono::{Datelike, NaiveDate};
-use db::database::Database;
 use domain::ids::{StoreId, TillId};
 use futures_util::future::BoxFuture;
 use link::notifier::Notifier;
@@ -30,7 +29,7 @@ use web::table::{Cell, TableOf};
 use web::texts::Texts;
 
 use super::{TEXTS, reports};
-use crate::day_corrections::{self, DayCorrection, StoredCorrection};
+use crate::day_corrections::{self, DatedSums, DayCorrection, StoredCorrection};
 use crate::misdated::{self, MisdatedRun, MisdatingCause};
 use crate::rights::CloseDays;
 
@@ -48,7 +47,7 @@ pub type ClosedUntil = Arc<dyn Fn() -> BoxFuture<'static, Result<Option<NaiveDat
 
 #[derive(Clone)]
 pub struct MisdatedState {
-    pub database: Database,
+    pub sums: DatedSums,
     pub clock: Clock,
     pub closed_until: ClosedUntil,
     /// It tells the stores of a new correction.
@@ -88,7 +87,7 @@ struct CorrectionForm {
 }
 
 async fn search<R>(page: &Page<R, MisdatedState>, store: &str) -> Result<Vec<MisdatedRun>, HttpError> {
-    let reader = &page.database.reader;
+    let reader = &page.sums.database.reader;
     let directory = page.site.directory();
     let codes = if store.is_empty() {
         let mut codes = misdated::stores_ahead(reader, &page.clock).await.map_err(HttpError::internal)?;
@@ -122,7 +121,7 @@ async fn correct(page: &Page<CloseDays, MisdatedState>, correction: DayCorrectio
     if day.year() < FIRST_YEAR || *day > page.clock.of_store(store.as_str()).today() {
         return Err(refusal("misdated-bad-day"));
     }
-    let reader = &page.database.reader;
+    let reader = &page.sums.database.reader;
     let numbers = trade::receipts::NumberRun { first: *first, last: *last };
     let stored = trade::receipts::runs(reader, &correction.address(), numbers).await.map_err(HttpError::internal)?;
     // A number that is still to come must not be moved when it arrives.
@@ -137,7 +136,7 @@ async fn correct(page: &Page<CloseDays, MisdatedState>, correction: DayCorrectio
         let until = [("until", page.l10n.day(closed).into())];
         return Err(HttpError::against_rules(page.l10n.tr_with("misdated-closed", until)));
     }
-    let made = day_corrections::make(&page.database, correction, &page.principal.name, page.clock.now_ms()).await;
+    let made = day_corrections::make(&page.sums, correction, &page.principal.name, page.clock.now_ms()).await;
     page.published.notify();
     made.map_err(HttpError::internal)
 }
@@ -149,7 +148,7 @@ async fn page(page: Page<ViewSales, MisdatedState>, query: Query<Lenient<Correct
 
 async fn render<R>(page: &Page<R, MisdatedState>, form: &CorrectionForm, flash: Flash) -> HttpResult {
     let runs = search(page, &form.store).await?;
-    let mut corrections = day_corrections::all(&page.database.reader).await.map_err(HttpError::internal)?;
+    let mut corrections = day_corrections::all(&page.sums.database.reader).await.map_err(HttpError::internal)?;
     corrections.retain(|stored| {
         let store = stored.correction.store.as_str();
         page.principal.stores.has(store) && (form.store.is_empty() || form.store == store)
@@ -188,7 +187,7 @@ fn runs_section<R>(page: &Page<R, MisdatedState>, runs: &[MisdatedRun], store: &
     };
     let table = TableOf::new(l10n.tr("misdated-found"), runs)
         .text(l10n.tr("column-till"), |run| directory.node_name(&run.proposal.address().to_string()))
-        .text(l10n.tr("column-receipts"), |run| numbers(&run.proposal))
+        .text(l10n.tr("misdated-numbers"), |run| numbers(&run.proposal))
         .number(l10n.tr("column-total"), |run| l10n.money(run.total))
         .text(l10n.tr("misdated-counts-for"), |run| l10n.day(run.counts_for))
         .text(l10n.tr("misdated-proposed"), |run| Cell::text(l10n.day(run.proposal.day)).note(cause(run)))
@@ -226,7 +225,7 @@ fn corrections_section<R>(page: &Page<R, MisdatedState>, corrections: &[StoredCo
     let table = TableOf::new(l10n.tr("misdated-corrections"), corrections.iter().rev().take(CORRECTIONS_SHOWN))
         .text(l10n.tr("incidents-when"), |stored| Cell::text(l10n.time(stored.at_ms, &page.clock)).note(&stored.who))
         .text(l10n.tr("column-till"), |stored| directory.node_name(&stored.correction.address().to_string()))
-        .text(l10n.tr("column-receipts"), |stored| numbers(&stored.correction))
+        .text(l10n.tr("misdated-numbers"), |stored| numbers(&stored.correction))
         .text(l10n.tr("misdated-from"), |stored| l10n.day(stored.day_before))
         .text(l10n.tr("misdated-to"), |stored| l10n.day(stored.correction.day))
         .text(l10n.tr("misdated-action"), |it| {

@@ -1,6 +1,7 @@
 //! Receipts that count for a wrong day are found and moved, and nothing else about them changes.
 
-use backoffice::day_corrections::{self, DayCorrection};
+use backoffice::day_corrections::{self, DatedSums, DayCorrection};
+use backoffice::days;
 use backoffice::misdated::{self, MisdatingCause};
 use backoffice::rebuild::RebuildScope;
 use chrono::NaiveDate;
@@ -32,6 +33,10 @@ fn receipts() -> Vec<Receipt> {
 }
 
 impl TradeBooks {
+    fn sums(&self) -> DatedSums {
+        DatedSums { database: self.database.clone(), of_features: &[] }
+    }
+
     async fn misdated(&self) -> Vec<misdated::MisdatedRun> {
         let clock = Clock::by_hand(at("2026-12-05T12:00:00+03:00"));
         misdated::find(&self.database.reader, &StoreId::new("S1").unwrap(), &clock).await.unwrap()
@@ -40,7 +45,7 @@ impl TradeBooks {
     async fn move_to(&self, first: i64, last: i64, to: &str) {
         let correction =
             DayCorrection { store: StoreId::new("S1").unwrap(), till: TillId(1), first, last, day: day(to) };
-        day_corrections::make(&self.database, correction, "admin", 0).await.unwrap();
+        day_corrections::make(&self.sums(), correction, "admin", 0).await.unwrap();
     }
 
     async fn receipts_by_day(&self) -> Vec<(NaiveDate, i64)> {
@@ -72,7 +77,7 @@ async fn invariant_bo6_a_correction_moves_the_day_and_the_sums_and_leaves_the_re
     assert_eq!(runs[0].total, money("20"));
 
     for run in runs.into_iter().flat_map(|run| [run.clone(), run]) {
-        day_corrections::make(&shop.database, run.proposal, "admin", 0).await.unwrap();
+        day_corrections::make(&shop.sums(), run.proposal, "admin", 0).await.unwrap();
     }
     let by_day = [(day("2026-11-30"), 2), (day("2026-12-01"), 2), (day("2026-12-02"), 1), (day("2026-12-03"), 3)];
     assert_eq!(shop.receipts_by_day().await, by_day);
@@ -92,10 +97,45 @@ async fn the_later_of_two_corrections_holds_also_for_receipts_that_arrive_again(
 
     shop.receipts(&receipts[2..4]).await;
     for _ in 0..2 {
-        day_corrections::apply_all(&shop.database).await.unwrap();
+        day_corrections::apply_all(&shop.sums()).await.unwrap();
         assert_eq!(
             shop.receipts_by_day().await,
             [(day("2026-11-30"), 1), (day("2026-12-01"), 2), (day("2026-12-02"), 2)]
         );
     }
+}
+
+#[tokio::test]
+async fn a_damaged_receipt_keeps_its_day_and_holds_up_no_other() {
+    let shop = TradeBooks::open().await;
+    shop.receipts(&receipts()[..5]).await;
+    let damage = "UPDATE receipt SET body = $1 WHERE sequence = 4";
+    scratch::run(&shop.database.writer, damage, [vec![0xC1_u8].into()]).await.unwrap();
+
+    shop.move_to(3, 5, "2026-12-01").await;
+    day_corrections::apply_all(&shop.sums()).await.unwrap();
+    let sums = "SELECT business_day, receipts FROM sales_store ORDER BY 1";
+    let rows = "SELECT business_day, COUNT(*) FROM receipt GROUP BY 1 ORDER BY 1";
+    for select in [sums, rows] {
+        let by_day: Vec<(NaiveDate, i64)> = scratch::rows(&shop.database.reader, select, []).await.unwrap();
+        assert_eq!(by_day, [(day("2026-11-30"), 3), (day("2026-12-01"), 2)]);
+    }
+}
+
+#[tokio::test]
+async fn a_receipt_of_a_day_to_come_does_not_show_that_its_till_has_sent_a_closed_day() {
+    let shop = TradeBooks::open().await;
+    let store = StoreId::new("S1").unwrap();
+    let receipts = receipts();
+    let has_caught_up = async || {
+        let closed = days::newest(&shop.database.reader, &store, day("2026-12-05"), 1).await.unwrap();
+        closed[0].tills[0].has_caught_up
+    };
+    shop.receipts(&receipts[..7]).await;
+    let close = "INSERT INTO closed_day (store, day, closed_ms, closed_by) VALUES ('S1', $1, 0, 'admin')";
+    scratch::run(&shop.database.writer, close, [day("2026-11-30").into()]).await.unwrap();
+    assert!(!has_caught_up().await);
+
+    shop.receipts(&receipts[7..]).await;
+    assert!(has_caught_up().await);
 }

@@ -5,6 +5,7 @@ mod commands;
 mod coupons;
 mod exchanges;
 mod leaflets;
+mod moved_days;
 mod pages;
 mod price_lists;
 mod products;
