@@ -263,3 +263,33 @@ fn a_backup_without_its_database_is_not_called_whole() {
         company.close().await;
     });
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_restore_names_a_receipt_that_came_late_and_moves_a_misdated_one_again() {
+    in_system(async {
+        let mut company = Company::with_stores(Storage::Files, &[Shop]).await;
+        sell_milk(company.till(Shop)).await;
+        let day_before = sell_milk(company.till(Shop)).await.business_day - TimeDelta::days(1);
+        shows(company.office(), "/api/v1/receipts/S1/1/2", "MILK").await;
+
+        // The backup lacks receipt 1, as if it had been parked then.
+        let file = format!("sqlite://{}", company.path("hq/hq.sqlite").display());
+        let database = sea_orm::Database::connect(file).await.unwrap();
+        let hide_or_show = "UPDATE receipt SET sequence = -sequence WHERE sequence IN (1, -1)";
+        db::scratch::run(&database, hide_or_show, []).await.unwrap();
+        company.back_up(Node::Server(HeadOffice));
+        db::scratch::run(&database, hide_or_show, []).await.unwrap();
+        database.close().await.unwrap();
+        let correction = json!({ "store": "S1", "till": 1, "first": 2, "last": 2, "day": day_before });
+        company.office().send_json(Method::POST, "/api/v1/misdated-receipts", &correction).await;
+
+        company.command("hq", &["node", "revoke", "S1"]);
+        company.restore(Node::Server(HeadOffice), Mishap::Killed).await;
+        let missing = company.office().json("/api/v1/backups").await["restores"][0]["missing_receipts"].take();
+        assert_eq!(missing, json!([{ "till": "S1/1", "first": 1, "last": 1 }]));
+        let sales = format!("/api/v1/reports/sales?by=day&from={day_before}&to={day_before}");
+        shows(company.office(), &sales, &day_before.to_string()).await;
+        company.close().await;
+    });
+}

@@ -41,19 +41,28 @@ pub(crate) async fn beyond_backup(
     replaced: &dyn Executor,
     backup: Option<&dyn Executor>,
 ) -> Result<Vec<AwaitedReceipts>, DbErr> {
-    let in_backup = match backup {
-        Some(backup) => last_receipts(backup).await.ok(),
-        None => None,
-    };
     let mut awaited = stored_list(replaced).await.unwrap_or_default();
     for (till, last) in last_receipts(replaced).await? {
-        let kept = in_backup.as_ref().map_or(last - COMPARED_MAX, |lasts| lasts.get(&till).copied().unwrap_or(0));
-        for NumberRun { first, last } in receipts::runs(replaced, &till, NumberRun { first: kept + 1, last }).await? {
-            let last_id = receipts::uid_of(replaced, &till, last).await?.map(ReceiptId);
-            awaited.push(AwaitedReceipts { till: till.to_string(), first, last, last_id });
+        for (first, last) in numbers_in(backup, &till, last).await.gaps(last) {
+            for NumberRun { first, last } in receipts::runs(replaced, &till, NumberRun { first, last }).await? {
+                let last_id = receipts::uid_of(replaced, &till, last).await?.map(ReceiptId);
+                awaited.push(AwaitedReceipts { till: till.to_string(), first, last, last_id });
+            }
         }
     }
     Ok(awaited)
+}
+
+/// A receipt may arrive after those with higher numbers, so the backup's last number says too little.
+async fn numbers_in(backup: Option<&dyn Executor>, till: &TillAddress, last: i64) -> NumberSet {
+    let runs = match backup {
+        Some(backup) => receipts::runs(backup, till, NumberRun { first: 1, last }).await.ok(),
+        None => None,
+    };
+    let Some(runs) = runs else { return NumberSet::below((last - COMPARED_MAX + 1).max(1)) };
+    let mut numbers = NumberSet::default();
+    runs.iter().for_each(|run| numbers.insert_all(run.first, run.last));
+    numbers
 }
 
 pub(crate) async fn await_again(db: &dyn Executor, awaited: &[AwaitedReceipts]) -> Result<(), DbErr> {
@@ -72,20 +81,25 @@ async fn stored_list(db: &dyn Executor) -> Result<Vec<AwaitedReceipts>, DbErr> {
     Ok(awaited)
 }
 
-/// It forgets the receipts that have come back, so that they are compared only once.
-pub(crate) async fn missing(database: &Database) -> Result<Vec<MissingReceipts>, DbErr> {
+/// Stops awaiting the receipts that have come back. They would be missed again when their month is archived.
+pub(crate) async fn forget_arrived(database: &Database) -> Result<(), DbErr> {
     let awaited = stored_list(&database.reader).await?;
     let mut still_awaited = Vec::new();
-    let mut by_till: BTreeMap<&str, NumberSet> = BTreeMap::new();
     for receipts in &awaited {
-        let absent = absent_numbers(&database.reader, receipts).await?;
-        still_awaited.extend((!absent.is_empty()).then(|| receipts.clone()));
-        for (first, last) in absent {
-            by_till.entry(&receipts.till).or_default().insert_all(first, last);
+        if !absent_numbers(&database.reader, receipts).await?.is_empty() {
+            still_awaited.push(receipts.clone());
         }
     }
-    if still_awaited != awaited {
-        await_again(&database.writer, &still_awaited).await?;
+    if still_awaited == awaited { Ok(()) } else { await_again(&database.writer, &still_awaited).await }
+}
+
+pub(crate) async fn missing(database: &Database) -> Result<Vec<MissingReceipts>, DbErr> {
+    let awaited = stored_list(&database.reader).await?;
+    let mut by_till: BTreeMap<&str, NumberSet> = BTreeMap::new();
+    for receipts in &awaited {
+        for (first, last) in absent_numbers(&database.reader, receipts).await? {
+            by_till.entry(&receipts.till).or_default().insert_all(first, last);
+        }
     }
 
     let mut missing = Vec::new();

@@ -126,7 +126,16 @@ impl PackName {
     }
 
     fn of(object: &StoredObject) -> Option<PackName> {
-        let (at_ms, random) = object.name.strip_suffix(".age")?.split_once('-')?;
+        PackName::of_stem(object.name.strip_suffix(".age")?)
+    }
+
+    /// Reads the name of a pack that is being written, or that a power cut has left unfinished.
+    fn of_unfinished(object: &StoredObject) -> Option<PackName> {
+        PackName::of_stem(object.name.strip_suffix(UNFINISHED_EXTENSION)?.strip_suffix('.')?)
+    }
+
+    fn of_stem(stem: &str) -> Option<PackName> {
+        let (at_ms, random) = stem.split_once('-')?;
         Some(PackName { at_ms: at_ms.parse().ok()?, random: random.parse().ok()? })
     }
 }
@@ -226,8 +235,7 @@ impl Repository {
         for object in self.storage.list(PACKS).await? {
             let is_unused =
                 |pack: PackName| !needed.contains(&pack) && pack.at_ms.abs_diff(newest.at_ms) > PACK_GRACE_MS;
-            let is_unfinished = object.name.ends_with(UNFINISHED_EXTENSION);
-            if is_unfinished || PackName::of(&object).is_some_and(is_unused) {
+            if PackName::of(&object).or_else(|| PackName::of_unfinished(&object)).is_some_and(is_unused) {
                 self.storage.delete(&format!("{PACKS}/{}", object.name)).await?;
             }
         }
