@@ -154,7 +154,7 @@ pub struct ScalesMigrator;
 
 impl MigratorTrait for ScalesMigrator {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
-        vec![scales::m20261127_scales::Migration::boxed()]
+        vec![scales::m20261127_scales::Migration::boxed(), scales::m20270103_label_digests::Migration::boxed()]
     }
 }
 

@@ -9,3 +9,4 @@ pub mod layout;
 pub mod list;
 pub mod printers;
 pub(crate) mod search;
+mod sent_jobs;

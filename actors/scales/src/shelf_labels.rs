@@ -3,29 +3,33 @@
 //! A new store's labels are assumed to be correct. After that, a new, repriced or renamed item gets a row. The row
 //! stays after its label is replaced, until the whole change is done, because "198 of 200" needs the 200.
 
-use std::collections::HashMap;
-use std::hash::{BuildHasher, RandomState};
+use std::collections::{BTreeSet, HashMap};
 
 use db::database::Database;
 use db::{QueryExt, SelectExt};
 use domain::ids::ItemCode;
 use messages::v1::catalogue::{ITEMS, Item};
-use migrations::scales::{shelf_label, shelf_label_head};
+use migrations::scales::{shelf_label, shelf_label_digest, shelf_label_head};
 use sea_orm::sea_query::{Expr, OnConflict};
-use sea_orm::{ActiveValue::Set, ColumnTrait, DbErr, EntityTrait, ExprTrait, QueryFilter, QueryOrder, QuerySelect};
+use sea_orm::{
+    ActiveValue::Set, ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, ExprTrait, QueryFilter, QueryOrder,
+    QuerySelect,
+};
 
 use crate::coherence::CorrectShare;
+use crate::plan::digest;
 
 /// Rows per statement, within SQLite's limit of 32,766 bound values.
 const ROWS_MAX: usize = 5_000;
 
-/// Detects label changes by keeping a hash of each item's label contents.
+/// Detects label changes by a digest of each item's label. It is stored, because a price may begin while the server is off.
 #[derive(Debug)]
 pub(crate) struct ShelfLabels {
     database: Database,
-    /// Maps the code's hash to the label's hash, to save memory on a million items.
-    label_hashes: HashMap<u64, u64>,
-    hasher: RandomState,
+    /// Maps the code's digest to the label's, to save memory on a million items.
+    digests: HashMap<i64, i64>,
+    /// These keys of `digests` differ from the database.
+    unsaved: BTreeSet<i64>,
     /// The catalogue version recorded so far; `None` in a new store.
     saved_version: Option<u64>,
     changed: Vec<(String, u64)>,
@@ -35,11 +39,12 @@ pub(crate) struct ShelfLabels {
 impl ShelfLabels {
     pub(crate) async fn open(database: Database) -> Result<ShelfLabels, DbErr> {
         let head = shelf_label_head::Entity::find_by_id(ITEMS).fetch_optional(&database.reader).await?;
+        let stored = shelf_label_digest::Entity::find().fetch_all(&database.reader).await?;
         Ok(ShelfLabels {
             saved_version: head.and_then(|head| head.version.try_into().ok()),
             database,
-            label_hashes: HashMap::new(),
-            hasher: RandomState::new(),
+            digests: stored.into_iter().map(|row| (row.item, row.label)).collect(),
+            unsaved: BTreeSet::new(),
             changed: Vec::new(),
             removed: Vec::new(),
         })
@@ -52,25 +57,28 @@ impl ShelfLabels {
 
     /// Note that an item was changed or removed in this version.
     pub(crate) fn track_change(&mut self, code: &str, version: u64, item: Option<&Item>) {
-        let key = self.hasher.hash_one(code);
+        let key = digest(&code);
         let Some(item) = item else {
-            self.label_hashes.remove(&key);
+            self.unsaved.extend(self.digests.remove(&key).map(|_| key));
             self.removed.push(code.to_owned());
             return;
         };
 
-        let label_hash = self.hasher.hash_one((&item.name, item.price, item.unit, &item.barcodes));
-        let before = self.label_hashes.insert(key, label_hash);
+        let label = digest(&(&item.name, item.price, item.unit, &item.barcodes));
+        let before = self.digests.insert(key, label);
+        if before == Some(label) {
+            return;
+        }
+        self.unsaved.insert(key);
         // A price document changes the label without a new version of the item.
-        let is_unrecorded = self.saved_version.is_some_and(|saved_version| version > saved_version || before.is_some());
-        if is_unrecorded && before != Some(label_hash) {
+        if self.saved_version.is_some_and(|saved_version| version > saved_version || before.is_some()) {
             self.changed.push((code.to_owned(), version));
         }
     }
 
     /// Persist the changes seen up to this catalogue version.
     pub(crate) async fn save(&mut self, version: u64) -> Result<(), DbErr> {
-        if self.saved_version == Some(version) && self.changed.is_empty() {
+        if self.saved_version == Some(version) && self.unsaved.is_empty() {
             return Ok(());
         }
 
@@ -92,6 +100,8 @@ impl ShelfLabels {
             .to_owned();
         db::insert_all(&transaction, rows.collect(), Some(replaced)).await?;
 
+        self.save_digests(&transaction).await?;
+
         let head = shelf_label_head::ActiveModel { dataset: Set(ITEMS.to_owned()), version: Set(signed(version)) };
         let replaced = OnConflict::column(shelf_label_head::Column::Dataset)
             .update_column(shelf_label_head::Column::Version)
@@ -102,6 +112,17 @@ impl ShelfLabels {
         self.saved_version = Some(version);
         self.changed.clear();
         self.removed.clear();
+        self.unsaved.clear();
+        Ok(())
+    }
+
+    async fn save_digests(&self, transaction: &DatabaseTransaction) -> Result<(), DbErr> {
+        use shelf_label_digest::{ActiveModel, Column, Entity};
+        for keys in Vec::from_iter(self.unsaved.iter().copied()).chunks(ROWS_MAX) {
+            Entity::delete_many().filter(Column::Item.is_in(keys.iter().copied())).execute(transaction).await?;
+            let row = |key: &i64| Some(ActiveModel { item: Set(*key), label: Set(*self.digests.get(key)?) });
+            db::insert_all(transaction, keys.iter().filter_map(row).collect(), None).await?;
+        }
         Ok(())
     }
 

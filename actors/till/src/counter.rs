@@ -80,7 +80,10 @@ impl Devices {
             terminal_since: None,
             scale: counter.scale.as_ref().map(|make| make()),
             permits: counter.permits.as_ref().map(|make| make()),
-            printer: counter.printer.as_ref().map(|make| PrintQueue::start(make(), ports.clock.clone())),
+            printer: counter
+                .printer
+                .as_ref()
+                .map(|make| PrintQueue::start(make(), ports.clock.clone(), ports.database.clone())),
             trouble: None,
             silent: None,
             upkeep: FiscalUpkeep::default(),

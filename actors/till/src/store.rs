@@ -2,13 +2,14 @@
 //!
 //! The statements of every scan and every receipt are written out, because building them would cost time.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 
 use chrono::{DateTime, FixedOffset};
 use db::database::Database;
 use db::sqlite_error::SqliteFailure;
 use db::writes::Writes;
 use db::{Executor, QueryExt, SelectExt};
+use devices::printer::PrintLine;
 use domain::ids::ReceiptId;
 use domain::journal::{Hash, JournalEntry, JournalHead};
 use domain::quantity::Quantity;
@@ -40,6 +41,7 @@ const INSERT_ROWS_MAX: usize = 8;
 const STATE_ROW: i64 = 1;
 const RECOVERED_ROW: i64 = 2;
 const JOURNAL_START_ROW: i64 = 3;
+const OWED_REPORTS_ROW: i64 = 4;
 
 /// The till's persistent state. Its row is written only when more than the journal's head changes.
 #[derive(Clone, Debug)]
@@ -272,6 +274,19 @@ pub(crate) async fn save_recovered(writes: &mut Writes<'_>, recovered: &Recovere
 
 pub(crate) async fn recovered_documents(connection: &dyn Executor) -> Result<Option<RecoveredDocuments>, DbErr> {
     read_state_row(connection, RECOVERED_ROW).await
+}
+
+/// Returns the Z reports that wait for the printer.
+pub(crate) async fn owed_reports(connection: &dyn Executor) -> Result<VecDeque<Vec<PrintLine>>, DbErr> {
+    Ok(read_state_row(connection, OWED_REPORTS_ROW).await?.unwrap_or_default())
+}
+
+pub(crate) async fn save_owed_reports(database: &Database, reports: &VecDeque<Vec<PrintLine>>) -> Result<(), DbErr> {
+    let transaction = database.begin().await?;
+    let mut writes = Writes::new(&transaction);
+    write_state_row(&mut writes, OWED_REPORTS_ROW, to_body(reports)).await?;
+    writes.flush().await?;
+    transaction.commit().await
 }
 
 async fn read_state_row<T: DeserializeOwned>(connection: &dyn Executor, id: i64) -> Result<Option<T>, DbErr> {

@@ -136,5 +136,13 @@ fn labels_of_what_changed_are_hung_anew() {
         store.comes(vec![goods("I00001", 80)]).await;
         assert_eq!(store.told().await, "0/1 I00001");
         store.node.shutdown().await;
+
+        // A price that begins has no new version of its item.
+        let reprice = "UPDATE dataset_row SET body = $1 WHERE key = 'I00003'";
+        db::scratch::run(&store.database.writer, reprice, [to_body(&item(3, 70)).into()]).await.expect("it is done");
+        drop(store);
+        let store = Store::open(&folder).await;
+        assert_eq!(store.told().await, "0/2 I00001 I00003", "it began while the server was off");
+        store.node.shutdown().await;
     });
 }

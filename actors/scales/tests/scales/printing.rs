@@ -158,6 +158,13 @@ fn a_store_administrator_labels_a_delivery_and_no_fault_prints_it_twice() {
         until("the job is uncertain", async || admin.page(PRINT).await.contains("Uncertain: ").then_some(())).await;
         assert!(refusal(list.press(&admin, "print").await).contains("nothing was printed again"));
         assert_eq!(printer.device.printed().len(), 6);
+
+        let store = shop.store.clone();
+        shop.chain().crash_store(&store).await.unwrap();
+        let admin = store_admin(&mut shop).await;
+        let page = admin.page(PRINT).await;
+        assert!(page.contains("Uncertain: ") && page.contains("The printer has received the labels."), "{page}");
+        assert!(refusal(list.press(&admin, "print").await).contains("nothing was printed again"));
         shop.close().await;
     });
 }

@@ -1,18 +1,25 @@
 //! The queue of the receipt printer. A task of its own drives the printer, so a sale never has to wait for paper.
 //!
-//! The queue is in memory only. What a crash takes from it is stored all the same, and can be printed as a copy.
+//! The queue is in memory. What a crash takes from it is stored all the same, and can be printed as a copy. Only a
+//! Z report cannot, so one that did not come out waits in the database.
 
+use std::collections::VecDeque;
 use std::time::Duration;
 
 use chrono::{DateTime, FixedOffset};
+use db::database::Database;
 use devices::printer::{Charset, DrawerPin, PaperLevel, PrintLine, PrinterError, ReceiptPrinter};
 use domain::reason::Reason;
 use runtime::clock::Clock;
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::{Instant, timeout};
 
+use crate::store;
+
 /// A printer that works is never this far behind a cashier.
 const JOBS_MAX: usize = 16;
+/// A printer that is dead for longer gets only the latest Z reports. The head office has them all.
+const OWED_REPORTS_MAX: usize = 10;
 /// How often a printer with a fault is asked whether it works again.
 const RECHECK_INTERVAL: Duration = Duration::from_secs(3);
 /// A drawer that opened later than this might find nobody at the till.
@@ -65,11 +72,12 @@ pub(crate) struct PrintQueue {
 }
 
 impl PrintQueue {
-    pub(crate) fn start(printer: Box<dyn ReceiptPrinter>, clock: Clock) -> PrintQueue {
+    pub(crate) fn start(printer: Box<dyn ReceiptPrinter>, clock: Clock, database: Database) -> PrintQueue {
         let (jobs, queued) = mpsc::channel(JOBS_MAX);
         let state = watch::Sender::new(PrinterState::default());
         let charset = printer.charset();
-        tokio::spawn(PrintWorker { printer, clock, state: state.clone(), owed_report: None }.run(queued));
+        let worker = PrintWorker { printer, clock, database, state: state.clone(), owed_reports: VecDeque::new() };
+        tokio::spawn(worker.run(queued));
         PrintQueue { jobs, state, charset }
     }
 
@@ -107,31 +115,56 @@ struct PrintWorker {
     printer: Box<dyn ReceiptPrinter>,
     clock: Clock,
     state: watch::Sender<PrinterState>,
-    /// The last Z report, if nothing of it has reached the printer.
-    owed_report: Option<PrinterJob>,
+    database: Database,
+    /// Nothing of these Z reports has reached the printer. The oldest is first.
+    owed_reports: VecDeque<Vec<PrintLine>>,
 }
 
 impl PrintWorker {
     async fn run(mut self, mut queue: mpsc::Receiver<QueuedJob>) {
+        match store::owed_reports(&self.database.reader).await {
+            Ok(reports) => self.owed_reports = reports,
+            Err(error) => tracing::error!(%error, "the Z reports that wait for the printer cannot be read"),
+        }
         loop {
-            let is_healthy = self.state.borrow().fault.is_none() && self.owed_report.is_none();
+            let is_healthy = self.state.borrow().fault.is_none() && self.owed_reports.is_empty();
             let next = if is_healthy { Ok(queue.recv().await) } else { timeout(RECHECK_INTERVAL, queue.recv()).await };
             match next {
                 Ok(Some(QueuedJob { mut job, at, done })) => {
                     job.opens_drawer &= at.elapsed() < PULSE_TIMEOUT;
-                    done.send(self.carry_out(job).await).ok();
+                    let outcome = self.carry_out(&job).await;
+                    if job.subject == PrintSubject::ZReport && is_surely_unprinted(&outcome) {
+                        if self.owed_reports.len() == OWED_REPORTS_MAX {
+                            self.owed_reports.pop_front();
+                        }
+                        self.owed_reports.push_back(job.document);
+                        self.save_owed_reports().await;
+                    }
+                    done.send(outcome).ok();
                 }
                 Ok(None) => return,
-                Err(_) => {
-                    let job = self.owed_report.take().unwrap_or_default();
-                    self.carry_out(job).await.ok();
-                }
+                Err(_) => self.recheck().await,
             }
         }
     }
 
-    async fn carry_out(&mut self, job: PrinterJob) -> Result<(), PrinterError> {
-        let outcome = self.drive(&job).await;
+    /// Tries the first report that is owed, or else asks the printer for its state.
+    async fn recheck(&mut self) {
+        let document = self.owed_reports.front().cloned().unwrap_or_default();
+        let outcome = self.carry_out(&PrinterJob { document, ..PrinterJob::default() }).await;
+        if !is_surely_unprinted(&outcome) && self.owed_reports.pop_front().is_some() {
+            self.save_owed_reports().await;
+        }
+    }
+
+    async fn save_owed_reports(&mut self) {
+        if let Err(error) = store::save_owed_reports(&self.database, &self.owed_reports).await {
+            tracing::error!(%error, "the Z reports that wait for the printer cannot be stored");
+        }
+    }
+
+    async fn carry_out(&mut self, job: &PrinterJob) -> Result<(), PrinterError> {
+        let outcome = self.drive(job).await;
 
         let before = self.state.borrow().clone();
         let since = before.fault.as_ref().map_or_else(|| self.clock.now(), |fault| fault.since);
@@ -149,12 +182,6 @@ impl PrintWorker {
         let after = PrinterState { fault, unprinted };
         if after != before {
             self.state.send_replace(after);
-        }
-
-        // After `NoAnswer` the report may be on paper, and is not sent again.
-        let is_surely_unprinted = outcome.as_ref().is_err_and(|error| *error != PrinterError::NoAnswer);
-        if job.subject == PrintSubject::ZReport && is_surely_unprinted {
-            self.owed_report = Some(job);
         }
         outcome
     }
@@ -177,4 +204,9 @@ impl PrintWorker {
             None => Ok(()),
         }
     }
+}
+
+/// After `NoAnswer` the document may be on paper, and must not be sent again.
+fn is_surely_unprinted(outcome: &Result<(), PrinterError>) -> bool {
+    outcome.as_ref().is_err_and(|error| *error != PrinterError::NoAnswer)
 }

@@ -292,6 +292,25 @@ fn without_paper_the_drawer_opens_and_the_z_report_follows_later() {
 }
 
 #[test]
+fn z_reports_wait_for_paper_across_a_restart() {
+    let shop = shop();
+    shop.printer.set_fault(InjectedFault::PaperOut);
+    shop.run(async |counter| {
+        set_up(counter, "GB").await;
+        counter.open_shift("0.00").await;
+        counter.sale(&[("1", "CAKE")], "11.90").await;
+        assert_eq!(why_not(counter.give(close_shift("11.90")).await.printout), ReasonKind::PaperOut);
+        counter.open_shift("0.00").await;
+        assert_eq!(why_not(counter.give(close_shift("0.00")).await.printout), ReasonKind::PaperOut);
+    });
+    shop.printer.set_fault(InjectedFault::None);
+    shop.run(async |_| {
+        assert_has(&slip(&shop).await, &["Z REPORT", "Takings £11.90"]);
+        assert_has(&slip(&shop).await, &["Z REPORT", "Takings £0.00"]);
+    });
+}
+
+#[test]
 fn a_test_print_is_marked_and_leaves_no_trace() {
     let shop = shop();
     shop.run(async |counter| {

@@ -30,11 +30,12 @@ pub(super) async fn send(
         check: printer.status_check(),
         zpl,
     };
-    match page.label_jobs.print(request).await {
+    match page.label_jobs.print(&page.database, request).await {
         Ok(state) if needs_care(&state) => Err(HttpError::conflict(sentence(&page.l10n, &state))),
         Ok(state) => Ok(sentence(&page.l10n, &state)),
         Err(LabelJobRefusal::Repeated) => Err(HttpError::conflict(page.tr("job-repeated"))),
         Err(LabelJobRefusal::Busy) => Err(HttpError::conflict(page.tr("job-busy"))),
+        Err(LabelJobRefusal::Database(error)) => Err(HttpError::internal(error)),
     }
 }
 
@@ -75,9 +76,12 @@ fn fault_text(l10n: &Localizer, fault: LabelPrinterFault) -> String {
 }
 
 /// Returns `None` until something was printed.
-pub(super) fn latest_jobs(page: &LabelsPage) -> Option<Section> {
+pub(super) async fn latest_jobs(page: &LabelsPage) -> Result<Option<Section>, HttpError> {
     let l10n = &page.l10n;
-    let jobs = Some(page.label_jobs.latest()).filter(|jobs| !jobs.is_empty())?;
+    let jobs = page.label_jobs.latest(&page.database).await.map_err(HttpError::internal)?;
+    if jobs.is_empty() {
+        return Ok(None);
+    }
     let state_cell = |job: &LabelJob| {
         let state = job.state();
         Cell::text(sentence(l10n, &state)).tone(if needs_care(&state) { "bad" } else { "wide" })
@@ -88,5 +92,5 @@ pub(super) fn latest_jobs(page: &LabelsPage) -> Option<Section> {
         .number(l10n.tr("column-labels"), |job| l10n.count(job.labels))
         .text(l10n.tr("column-state"), state_cell)
         .or(String::new());
-    Some(Section::of(table))
+    Ok(Some(Section::of(table)))
 }

@@ -124,6 +124,6 @@ pub(super) async fn render(page: &LabelsPage, form: &PrintForm, flash: Flash) ->
         (page.tr("print-new-list"), PATH.to_owned())
     });
     list.links.push((page.tr(printers::TITLE), printers::PATH.to_owned()));
-    let sections = [list].into_iter().chain(outcome::latest_jobs(page)).collect();
+    let sections = [list].into_iter().chain(outcome::latest_jobs(page).await?).collect();
     page.render_sheet(&page.tr(TITLE), PATH, &PageLayout { flash, sections, ..PageLayout::default() })
 }
