@@ -146,3 +146,24 @@ fn own_items_survive_an_empty_head_office_and_reach_the_tills_after_a_restore() 
         shop.close().await;
     });
 }
+
+#[test]
+#[ignore = "slow"]
+fn tills_get_all_items_of_the_head_office_when_the_store_that_owned_theirs_is_lost() {
+    let folder = tempfile::tempdir().unwrap();
+    in_system(async {
+        let mut shop = start(folder.path(), "store", &new_scale()).await;
+        import(&mut shop, OWN).await;
+        till_has(&mut shop, ["70.00", "", "30.00"]).await;
+        // The head office's milk and bread get versions that the till has passed.
+        shop.run(FIXTURE.split("{\"do\":\"barcode_rule").next().unwrap()).await;
+        let database = shop.chain().store(&store()).unwrap().database.clone();
+        shop.close().await;
+        database.close().await.unwrap();
+        std::fs::remove_file(machine::nodes::server_file(folder.path(), &store())).unwrap();
+
+        let mut shop = start(folder.path(), "head_office", &new_scale()).await;
+        till_has(&mut shop, ["89.90", "45.50", ""]).await;
+        shop.close().await;
+    });
+}

@@ -83,6 +83,10 @@ impl StoreDatasets {
             take_over(database).await?;
         }
         let has_mirror = local::exists(&database.reader, MIRROR).await?;
+        // The tills of a lost database may have its own versions, which those of the head office do not continue.
+        if datasets::version(&database.reader, ITEMS).await? == 0 {
+            tables.request_comparison();
+        }
         let datasets =
             StoreDatasets { database: database.clone(), tables, owner, has_mirror, copying: Mutex::default() };
         if datasets.copies(ITEMS) && is_taken_over(database).await? {
