@@ -23,7 +23,7 @@ use crate::portion::DishTraits;
 use crate::pricing::PricingRules;
 use crate::setup::cells::find_tax;
 use crate::setup::{
-    EntryFinder, MenuEntry, ModifierGroup, RestaurantSetup, Room, ServiceCharge, ServiceScope, ServingTimes,
+    EntryFinder, MenuEntry, ModifierGroup, NONE, RestaurantSetup, Room, ServiceCharge, ServiceScope, ServingTimes,
 };
 
 /// The menu travels to the tills in one answer.
@@ -77,6 +77,12 @@ pub struct Dish {
     pub min_age: Option<u8>,
     pub no_sale: Option<Hours>,
     pub station: Option<String>,
+    /// Its own entry or its group's has named the station, and not that of all other items.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_station_named: bool,
+    /// It is sold as a combo, although nobody has said that it is one. So this station is told of the dish itself too.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub station_in_doubt: Option<String>,
     pub course: u8,
     pub half_percent: Option<u32>,
     pub groups: Vec<String>,
@@ -168,6 +174,8 @@ impl Dish {
             min_age: item.min_age,
             no_sale: item.no_sale,
             station: entry.station.clone(),
+            is_station_named: false,
+            station_in_doubt: None,
             course: entry.course.unwrap_or(1),
             half_percent: entry.half_percent,
             groups: entry.groups.clone(),
@@ -212,7 +220,10 @@ impl Menu {
         let content = setup.own_menu();
         let finder = EntryFinder::new(&content);
         let mut items = Vec::from_iter(items.filter(|item| can_be_ordered(item)));
-        let dish = |item: &Item| Dish::new(item, &finder.resolve(item).unwrap_or_default(), rules);
+        let dish = |item: &Item| Dish {
+            is_station_named: finder.named_station(item).is_some_and(|station| station != NONE),
+            ..Dish::new(item, &finder.resolve(item).unwrap_or_default(), rules)
+        };
 
         let part_codes = content.part_codes();
         let parts = items.iter().filter(|item| part_codes.contains(item.code.0.as_str()));
@@ -220,9 +231,9 @@ impl Menu {
 
         items.retain(|item| finder.serves(item));
         finder.sort(&mut items);
-        let dishes = items.into_iter().take(DISHES_MAX).map(dish);
-        Menu {
-            dishes: dishes.collect(),
+        items.truncate(DISHES_MAX);
+        let mut menu = Menu {
+            dishes: items.iter().copied().map(dish).collect(),
             groups: setup.groups.iter().map(|group| (group.name.clone(), group.clone())).collect(),
             rooms: setup.rooms.clone(),
             service: setup.service,
@@ -230,6 +241,26 @@ impl Menu {
             service_scope: setup.service_scope.clone(),
             parts,
             pricing: None,
+        };
+        for (index, _) in items.into_iter().enumerate().filter(|(_, item)| finder.lacks_station(item)) {
+            menu.place_undecided(index, finder.station_of_others());
+        }
+        menu
+    }
+
+    /// Makes sure that some station hears of a dish which has none, but whose required choices are cooked.
+    ///
+    /// With one such question it is taken for a dish with a side, and with more for a combo.
+    fn place_undecided(&mut self, index: usize, station_of_others: Option<&String>) {
+        let stations = self.stations_of_choices(&self.dishes[index]);
+        let is_combo = stations.len() > 1;
+        let Some(of_first_choice) = stations.into_iter().next() else { return };
+        let station = Some(station_of_others.cloned().unwrap_or(of_first_choice));
+        let dish = &mut self.dishes[index];
+        if is_combo {
+            dish.station_in_doubt = station;
+        } else {
+            dish.station = station;
         }
     }
 

@@ -2,6 +2,9 @@
 //!
 //! Portions are stored and sent within orders: fields may only be added, with defaults.
 
+#[cfg(test)]
+mod tests;
+
 use domain::allocation::spread;
 use domain::dish::DishRole;
 use domain::ids::ItemCode;
@@ -237,9 +240,10 @@ impl Menu {
             }
         }
 
-        let mut draft = PortionDraft { menu: self, option, portion, parts: Vec::new() };
-        let owner = ModifierOwner { kitchen_item: dish.station.as_ref().map(|_| 0), part: None };
+        let mut draft = PortionDraft { menu: self, option, portion, parts: Vec::new(), unplaced: Vec::new() };
+        let owner = ModifierOwner { kitchen_item: dish.station.as_ref().map(|_| 0), part: None, loose_item: None };
         draft.add_groups(owner, &dish.groups, &choice.modifiers)?;
+        draft.place_the_rest(dish);
         let mut portion = draft.priced(dish);
         for (mark, text) in [(ALLERGY_PREFIX, &choice.allergy), (NOTE_PREFIX, &choice.note)] {
             for cooked in portion.cooked.iter_mut().filter(|_| !text.is_empty()) {
@@ -251,22 +255,33 @@ impl Menu {
 
     /// Returns whether the kitchen makes only parts of the dish, which a guest must choose.
     pub(crate) fn is_made_of_choices(&self, dish: &Dish) -> bool {
-        let is_cooked = |modifier| self.item_apart(modifier, None).is_some();
+        dish.station.is_none() && !self.stations_of_choices(dish).is_empty()
+    }
+
+    /// Returns a station for each required group of the dish whose choices are cooked.
+    pub(crate) fn stations_of_choices(&self, dish: &Dish) -> Vec<String> {
         let groups = dish.groups.iter().filter_map(|name| self.groups.get(name));
-        let mut required = groups.filter(|group| group.least > 0).flat_map(|group| &group.modifiers);
-        dish.station.is_none() && required.any(is_cooked)
+        groups.filter_map(|group| Some(self.first_cooked(group)?.station)).collect()
+    }
+
+    /// Returns what a station makes of the first choice of a required group that is cooked at all.
+    fn first_cooked(&self, group: &ModifierGroup) -> Option<KitchenItem> {
+        group.modifiers.iter().filter(|_| group.least > 0).find_map(|modifier| self.item_apart(modifier, None))
     }
 
     /// Returns what a station makes of the modifier, unless that is only written under `dish` on its ticket.
     fn item_apart(&self, modifier: &Modifier, dish: Option<&KitchenItem>) -> Option<KitchenItem> {
         let name = modifier.name.clone();
+        let on_menu = modifier.item.as_ref().and_then(|code| self.dish(code));
         if let Some(dish) = dish {
+            // The kitchen cannot pour the pint that goes with its pie.
+            let of_item = on_menu.filter(|item| item.is_station_named).and_then(|item| item.station.clone());
+            let station = modifier.station.clone().or(of_item.filter(|station| *station != dish.station))?;
             // Whoever plates a side must know which dish it goes with.
             let details = vec![format!("({})", dish.name)];
-            return Some(KitchenItem { station: modifier.station.clone()?, name, details, course: dish.course });
+            return Some(KitchenItem { station, name, details, course: dish.course });
         }
         // With no dish to be written under, a part must go to its own station, or nobody would make it.
-        let on_menu = modifier.item.as_ref().and_then(|code| self.dish(code));
         let station = modifier.station.clone().or_else(|| on_menu?.station.clone())?;
         let item = on_menu.or_else(|| self.parts.get(modifier.item.as_ref()?));
         let course = item.map(|item| item.course).filter(|course| *course > 1);
@@ -295,6 +310,8 @@ struct PortionDraft<'a> {
     option: DiningOption,
     portion: Portion,
     parts: Vec<DraftPart>,
+    /// These kitchen items have no station yet.
+    unplaced: Vec<usize>,
 }
 
 struct DraftPart {
@@ -302,7 +319,8 @@ struct DraftPart {
     item: PortionItem,
     /// This is an index into [`Portion::chosen`].
     chosen: usize,
-    is_cooked_apart: bool,
+    /// This is an index into [`Portion::cooked`], if it has a row of its own there.
+    cooked_apart: Option<usize>,
 }
 
 /// Says what a modifier was chosen for, by indexes into the draft's kitchen items and parts.
@@ -310,6 +328,8 @@ struct DraftPart {
 struct ModifierOwner {
     kitchen_item: Option<usize>,
     part: Option<usize>,
+    /// It is the kitchen item of a choice that has no station, and so cannot stand in for that of its own choices.
+    loose_item: Option<usize>,
 }
 
 impl PortionDraft<'_> {
@@ -350,7 +370,7 @@ impl PortionDraft<'_> {
 
     /// Returns the owner of the modifiers that are nested in this one.
     fn add_modifier(&mut self, owner: ModifierOwner, group: &ModifierGroup, modifier: &Modifier) -> ModifierOwner {
-        let ModifierOwner { kitchen_item: parent, mut part } = owner;
+        let ModifierOwner { kitchen_item: parent, mut part, .. } = owner;
         let portion = &mut self.portion;
         let name = &modifier.name;
         let on_menu = modifier.item.as_ref().and_then(|code| self.menu.dish(code));
@@ -383,7 +403,11 @@ impl PortionDraft<'_> {
                 traits: item.traits.clone(),
             };
             part = Some(self.parts.len());
-            self.parts.push(DraftPart { item, chosen: portion.chosen.len(), is_cooked_apart });
+            self.parts.push(DraftPart {
+                item,
+                chosen: portion.chosen.len(),
+                cooked_apart: kitchen_item.filter(|_| is_cooked_apart),
+            });
         } else if let Some(part) = part {
             let item = &mut self.parts[part].item;
             item.modifiers.push(name.clone());
@@ -397,7 +421,53 @@ impl PortionDraft<'_> {
         });
         portion.modifiers.push(name.clone());
         portion.uses.extend(modifier.item.clone());
-        ModifierOwner { kitchen_item, part }
+
+        // What belongs to a part that nobody prepares, such as ice to a bottle, is left to the waiter too.
+        let is_loose = kitchen_item.is_none() && on_menu.is_none() && owner.part.is_none();
+        let loose_item = if is_loose { Some(self.add_loose(owner, group, name)) } else { None };
+        ModifierOwner { kitchen_item, part, loose_item }
+    }
+
+    /// Writes down a choice of a combo that names neither a station nor a dish. Returns its kitchen item.
+    fn add_loose(&mut self, owner: ModifierOwner, group: &ModifierGroup, name: &str) -> usize {
+        let cooked = &mut self.portion.cooked;
+        if let Some(parent) = owner.loose_item {
+            cooked[parent].details.push(name.to_owned());
+            return parent;
+        }
+        let index = cooked.len();
+        let mut row = KitchenItem {
+            station: String::new(),
+            name: name.to_owned(),
+            details: vec![format!("({})", self.portion.name)],
+            course: None,
+        };
+        match self.menu.first_cooked(group) {
+            Some(KitchenItem { station, course, .. }) => row = KitchenItem { station, course, ..row },
+            None => self.unplaced.push(index),
+        }
+        cooked.push(row);
+        index
+    }
+
+    /// Sends what has no station along with the dearest part. If nothing at all is cooked, the dish needs no ticket.
+    fn place_the_rest(&mut self, dish: &Dish) {
+        let cooked = &mut self.portion.cooked;
+        let is_placed = |index: &usize| !self.unplaced.contains(index);
+        let priced = self.parts.iter().filter_map(|part| Some((part.item.price, part.cooked_apart.filter(is_placed)?)));
+        let dearest = priced.max().map(|(_, index)| index);
+        let Some(host) = dearest.or_else(|| (0..cooked.len()).find(is_placed)) else {
+            cooked.clear();
+            return;
+        };
+        let KitchenItem { station, course, .. } = cooked[host].clone();
+        for index in &self.unplaced {
+            cooked[*index].station.clone_from(&station);
+            cooked[*index].course = course;
+        }
+        if let Some(station) = dish.station_in_doubt.clone() {
+            cooked.push(KitchenItem { station, name: self.portion.name.clone(), details: Vec::new(), course });
+        }
     }
 
     /// A modifier bears its surcharge. The rest is shared between the dish and its combo parts by the prices at which
@@ -413,7 +483,7 @@ impl PortionDraft<'_> {
         let surcharges: Money = portion.chosen.iter().map(|chosen| chosen.price).sum();
         let shared = (portion.price + surcharges - of_modifiers).max(Money::ZERO);
 
-        portion.is_combo = dish.station.is_none() && included.iter().any(|part| part.is_cooked_apart);
+        portion.is_combo = dish.station.is_none() && included.iter().any(|part| part.cooked_apart.is_some());
         let mut weights = vec![if portion.is_combo { Money::ZERO } else { portion.price }];
         for DraftPart { item, .. } in &included {
             // A steak keeps its whole price beside chips that are taxed like it.

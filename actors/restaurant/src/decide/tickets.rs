@@ -87,9 +87,12 @@ impl LineNews<'_> {
 impl DecisionContext<'_> {
     /// Returns whether somebody else may have sent the line, and has not said so yet (I-R3).
     fn may_be_printed(&self, line: &OrderLine) -> bool {
-        let is_at_silent_till = || self.silent_tills.iter().any(|till| till.can_send(line));
         let is_reported = self.unreported.is_some_and(|origins| !origins.contains(&line.id.origin));
-        line.sent <= line.count && (is_reported || self.is_from_unfinished_backlog(line) || is_at_silent_till())
+        line.sent <= line.count && (is_reported || self.may_be_printed_by_till(line))
+    }
+
+    fn may_be_printed_by_till(&self, line: &OrderLine) -> bool {
+        self.is_from_unfinished_backlog(line) || self.silent_tills.iter().any(|till| till.can_send(line))
     }
 
     fn is_from_unfinished_backlog(&self, line: &OrderLine) -> bool {
@@ -156,7 +159,7 @@ impl DecisionDraft<'_> {
     /// portions are sent as a repeat first, and their cancellation is right whether the kitchen had them or not.
     pub(super) fn repeat_before_void(&mut self, (id, count): LinePick) {
         let Some(FoundLine { order, line, .. }) = self.floor.line(id) else { return };
-        if line.sent >= line.count || !self.context.is_from_unfinished_backlog(line) {
+        if line.sent >= line.count || !self.context.may_be_printed_by_till(line) {
             return;
         }
         let order = order.head.id;

@@ -131,6 +131,23 @@ impl<'a> EntryFinder<'a> {
         Some(own.or(wider).settled())
     }
 
+    /// Returns the station, or [`NONE`], that the item's own entry or its group's has.
+    pub(crate) fn named_station(&self, item: &Item) -> Option<&String> {
+        let indexes = self.own_index(item).into_iter().chain(self.group_index(item.group.as_deref()));
+        let mut entries = indexes.map(|index| &self.content.entries[index]).filter(|entry| entry.what != ALL_ITEMS);
+        entries.find_map(|entry| entry.station.as_ref())
+    }
+
+    /// Returns whether no entry that covers the item has a station, nor says that it needs none.
+    pub(crate) fn lacks_station(&self, item: &Item) -> bool {
+        let mut indexes = self.own_index(item).into_iter().chain(self.group_index(item.group.as_deref()));
+        indexes.all(|index| self.content.entries[index].station.is_none())
+    }
+
+    pub(crate) fn station_of_others(&self) -> Option<&String> {
+        self.content.entries[self.group_index(None)?].station.as_ref().filter(|station| *station != NONE)
+    }
+
     pub(crate) fn serves(&self, item: &Item) -> bool {
         self.resolve(item).is_some_and(|entry| entry.is_served())
     }
@@ -247,9 +264,9 @@ mod tests {
     }
 
     #[test]
-    fn only_a_dish_without_a_station_is_a_combo() {
+    fn a_dish_with_one_side_is_a_combo_only_if_the_owner_says_so() {
         assert_eq!(served(Some(NONE), Some("grill")), "Fries at fryer, 0.00, 24.00");
         assert_eq!(served(None, Some(NONE)), "Fries at fryer, 0.00, 24.00");
-        assert_eq!(served(None, None), "Fries at fryer, 0.00, 24.00, asked");
+        assert_eq!(served(None, None), "Chicken at fryer, Fries(Chicken) at fryer, 24.00, 0.00, asked");
     }
 }

@@ -1,5 +1,7 @@
 //! Tests what the kitchen is told, with a server and tills that decide apart.
 
+mod lone_tills;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -178,6 +180,9 @@ fn dishes(fact: &OrderFact) -> String {
     for ticket in tickets(fact) {
         let mark = if ticket.is_repeat { "REPEAT " } else { "" };
         rows.extend(ticket.items.iter().map(|item| format!("{mark}{} {}", item.count, item.name)));
+        if let Some(TicketNotice { kind: NoticeKind::LinesMoved, items, .. }) = &ticket.notice {
+            rows.extend(items.iter().map(|item| format!("{} {} moved", item.count, item.name)));
+        }
         if let Some(TicketNotice { kind: NoticeKind::Reseated(seat), items, .. }) = &ticket.notice {
             rows.extend(items.iter().map(|item| format!("{} {} for seat {seat}", item.count, item.name)));
         }
@@ -391,71 +396,6 @@ fn the_kitchen_hears_only_of_the_parts_of_a_set_menu_that_it_has() {
     assert_eq!(diner.fire(order), "1 Steak, 1 Fish");
     assert_eq!(diner.fire(other), "1 Steak");
     assert_eq!(dishes(&diner.void(other, 1)), "-1 Soup, -1 Steak");
-}
-
-#[test]
-fn a_course_of_a_set_menu_that_a_lone_till_has_fired_is_not_sent_again_unmarked() {
-    let mut diner = Diner::default();
-    let order = diner.set_menus(2);
-    let contacts = TillContacts::at_start(Some([TillId(2)].into()), &diner.floor);
-    let late = diner.clone().run(OrderCommand::Fire { order });
-    let meanwhile = diner.clone().try_beside(&contacts.silent(None, Instant::now()), OrderCommand::Fire { order });
-    assert_eq!(dishes(&meanwhile.expect("it is fired")), "REPEAT 2 Steak");
-
-    let picks = diner.picks(order, 1);
-    diner.run(OrderCommand::Move { picks, to: MoveTarget::NewCheck });
-    assert_eq!(diner.apply(&late), []);
-    assert_eq!(diner.fire(order), "2 Cake");
-}
-
-#[test]
-fn a_late_void_of_a_set_menu_also_cancels_the_course_that_was_fired_meanwhile() {
-    let mut diner = Diner::default();
-    let order = diner.set_menus(1);
-    let voided = diner.clone().void(order, 1);
-    diner.fire(order);
-    assert!(diner.take_late(&voided).ends_with("-1 Steak"));
-}
-
-#[test]
-fn a_dish_that_a_lone_till_has_sent_in_its_old_form_is_changed_in_the_kitchen() {
-    let mut diner = Diner::default();
-    let order = diner.set_menus(2);
-    let late = Diner { alone: Some(TillId(2)), ..diner.clone() }.run(OrderCommand::Fire { order });
-    assert_eq!(diner.clone().take_late(&late), "");
-
-    let picks = diner.picks(order, 1);
-    diner.run(OrderCommand::Change { picks, choice: Some(set_menu("Fish")), seat: 0, course: 1 });
-    assert_eq!(diner.clone().take_late(&late), "-1 Steak, 1 Fish");
-    diner.fire(order);
-    assert_eq!(diner.take_late(&late), "-1 Steak", "the fish is cooked already");
-    assert_eq!(diner.fire(order), "2 Cake");
-}
-
-#[test]
-fn the_kitchen_learns_the_new_seat_of_a_dish_that_a_lone_till_has_fired() {
-    let mut diner = Diner::default();
-    let order = diner.set_menus(2);
-    let late = Diner { alone: Some(TillId(2)), ..diner.clone() }.run(OrderCommand::Fire { order });
-    let picks = diner.picks(order, 1);
-    diner.run(OrderCommand::Change { picks, choice: None, seat: 2, course: 1 });
-    assert_eq!(diner.take_late(&late), "1 Steak for seat 2");
-}
-
-#[test]
-fn a_lone_till_marks_only_the_lines_that_others_know() {
-    let mut diner = Diner { alone: Some(TillId(2)), ..Diner::default() };
-    let order = diner.open();
-    diner.add(order, 1);
-    let added = diner.add(order, 2);
-    let picks = vec![(LineId { origin: added.id, piece: 0 }, 1)];
-    diner.run(OrderCommand::Move { picks, to: MoveTarget::NewCheck });
-
-    let menu = menu();
-    let unreported = [added.id].into();
-    let context = DecisionContext { unreported: Some(&unreported), ..diner.context(&menu) };
-    let sent = decide(&diner.floor, context, &Request::new("Anna", OrderCommand::Send { order })).expect("it is sent");
-    assert_eq!(paper(&sent.fact), "2, REPEAT 1");
 }
 
 #[test]
