@@ -86,4 +86,14 @@ pub(crate) struct ScheduleChange {
     /// Copies are drafts unless this is false.
     pub(crate) is_draft: Option<bool>,
     pub(crate) sales_from: Option<NaiveDateTime>,
+    /// A calendar has shown these starts. If one has changed since, `minutes_later` would count from another time.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(skip)]
+    pub(crate) shown: Vec<ShownStart>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct ShownStart {
+    pub(crate) session: SessionId,
+    pub(crate) starts: NaiveDateTime,
 }

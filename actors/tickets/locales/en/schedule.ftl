@@ -74,6 +74,7 @@ bad-moment = "{ $name }" is not a day with a time.
 bad-none-chosen = Tick at least one session.
 bad-session-gone = One of these sessions has been deleted.
 bad-session-over = The session of { $name } is over or cancelled.
+bad-session-moved = A session has just been moved to { $name }, and was not moved again. Check the calendar.
 bad-session-sold = The session of { $name } has had tickets or has reservations. Cancel it instead.
 bad-session-held = A till holds seats for { $name }, or the online shop does. Take the session off sale, and try again when they are given back.
 bad-hall-lacks = The other hall lacks seats that guests have for { $name } ({ $count }): { $given }. Exchange those tickets first.

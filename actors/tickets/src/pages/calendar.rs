@@ -20,13 +20,14 @@ use super::{asset, schedule};
 use crate::VenueTime;
 use crate::ids::SessionId;
 use crate::plan::HallId;
-use crate::schedule::{ScheduleAction, ScheduleChange, SessionCard, SessionOrigin, VenueSchedule};
+use crate::schedule::{ScheduleAction, ScheduleChange, SessionCard, SessionOrigin, ShownStart, VenueSchedule};
 use crate::venue::planning::SessionEdit;
 use crate::wording::{day_with_weekday, read_numbers};
 
 pub(super) const PATH: &str = "/tickets/calendar";
 /// The style sheet has this many colours for shows.
 const COLOUR_COUNT: usize = 6;
+const START_FORMAT: &str = "%Y-%m-%dT%H:%M:%S%.f";
 
 pub(super) struct WeekCalendar {
     pub(super) schedule: VenueSchedule,
@@ -92,6 +93,12 @@ impl WeekCalendar {
         }
     }
 
+    /// Lists the sessions as in "7=2026-06-01T19:00:00", with commas between them.
+    fn shown_starts(&self) -> String {
+        let entry = |card: &SessionCard| format!("{}={}", card.id, card.session.starts.format(START_FORMAT));
+        Vec::from_iter(self.schedule.cards.iter().map(entry)).join(",")
+    }
+
     /// `ticked` is the list of sessions that a refused form had.
     pub(super) fn section<D: ScheduleDesk>(&self, page: &D, ticked: &str) -> Result<Section, HttpError> {
         let l10n = page.l10n();
@@ -117,7 +124,8 @@ impl WeekCalendar {
             Field::new(name, l10n.tr(&format!("column-{name}")), FieldKind::Choice(all))
         };
         // Enter presses the first button. Copies are drafts, so no guest notices one that is made by mistake.
-        section.forms.push(form(vec![action("copy"), action("change")]).hidden(ASK_FIRST, "true").fields(vec![
+        let moving = form(vec![action("copy"), action("change")]).hidden(ASK_FIRST, "true");
+        section.forms.push(moving.hidden("shown", self.shown_starts()).fields(vec![
             Field::new("days", l10n.tr("calendar-days"), FieldKind::Text).optional(),
             Field::new("minutes", l10n.tr("calendar-minutes"), FieldKind::Text).optional(),
             or_same("hall", hall_choices(&self.schedule.programme)),
@@ -149,6 +157,8 @@ pub(super) struct CalendarForm {
     hall: Option<HallId>,
     show: String,
     scale: String,
+    /// It keeps a double click, or a page that is out of date, from moving a session once more.
+    shown: String,
 }
 
 impl CalendarForm {
@@ -164,9 +174,18 @@ impl CalendarForm {
 
     fn change(&self, shift: TimeDelta) -> ScheduleChange {
         let given = |name: &String| Some(name.clone()).filter(|name| !name.is_empty());
+        let action = self.action.unwrap_or_default();
+        let sessions = read_numbers(&self.sessions);
+        let is_moved = |id| action == ScheduleAction::Change && !shift.is_zero() && sessions.contains(&id);
+        let shown = self.shown.split(',').filter_map(|entry| {
+            let (session, starts) = entry.split_once('=')?;
+            Some(ShownStart { session: session.parse().ok()?, starts: starts.parse().ok()? })
+        });
+        let shown = Vec::from_iter(shown.filter(|shown| is_moved(shown.session)));
         ScheduleChange {
-            action: self.action.unwrap_or_default(),
-            sessions: read_numbers(&self.sessions),
+            action,
+            sessions,
+            shown,
             minutes_later: shift.num_minutes() as i32,
             hall: self.hall,
             show: given(&self.show),

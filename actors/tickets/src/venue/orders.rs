@@ -83,6 +83,10 @@ impl Venue {
         now: VenueTime,
         clock: &Clock,
     ) -> Result<Vec<SessionId>, ValidationError> {
+        for shown in &change.shown {
+            let Some(session) = self.sessions.get(&shown.session) else { continue };
+            require!(session.starts == shown.starts, "", "bad-session-moved", name = start_text(session));
+        }
         let edit = SessionEdit::from(&change);
         let ScheduleChange { action, sessions: mut ids, starts, .. } = change;
         // Ticking a whole day must not cancel this morning's session, whose guests would then be owed their money.

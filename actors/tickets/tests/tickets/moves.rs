@@ -58,6 +58,26 @@ fn enter_copies_and_a_move_of_guests_or_of_several_sessions_asks_first() {
 }
 
 #[test]
+fn a_double_click_moves_a_session_once() {
+    in_system(async {
+        let house = House::open(1, 0).await;
+        let admin = Visitor::admin_of(&house.chain, &house.store).await;
+        house.plan(RED, "", [60, 240]).await;
+        let week = admin.page("/sessions").await;
+        let shown = between(&week, "name=\"shown\" value=\"", "\"");
+        let delay = [("do", "change"), ("sessions", "1"), ("minutes", "15"), ("shown", shown)];
+
+        let (first, second) = tokio::join!(admin.post(CALENDAR, &delay), admin.post(CALENDAR, &delay));
+        let refusals = Vec::from_iter([first, second].into_iter().filter_map(Result::err));
+        assert!(matches!(&refusals[..], [only] if only.contains("was not moved again")), "{refusals:?}");
+        admin.submit(CALENDAR, &[("do", "change"), ("sessions", "2"), ("minutes", "5"), ("shown", shown)]).await;
+        let starts = Vec::from_iter(sessions(&house).await.iter().map(|session| session.starts));
+        assert_eq!(starts, ["01 13:15", "01 16:05"].map(june));
+        house.close().await;
+    });
+}
+
+#[test]
 fn a_guest_who_was_scanned_out_returns_after_a_delay_but_not_on_another_day() {
     in_system(async {
         let house = House::open(1, 1).await;
