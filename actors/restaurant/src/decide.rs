@@ -23,6 +23,7 @@ use crate::floor::Floor;
 use crate::menu::Menu;
 use crate::order::{Check, CheckId, GuestDetails, LineTerms, Order, OrderHead, OrderId, derived};
 use crate::order_error::OrderError;
+use crate::recent_voids::RecentVoids;
 use crate::till_contacts::TillContact;
 
 pub(crate) use lines::{COUNT_MAX, require_notes};
@@ -302,16 +303,18 @@ pub(crate) fn decide(
 }
 
 /// Tells the kitchen what a till without its server could not know: that a dish which it has voided was sent, or that
-/// one which it has sent was changed. `floor` has the `late` fact, and `before` lacks it.
+/// one which it has touched was changed, moved or voided. `floor` has the `late` fact, and `before` lacks it.
 pub(crate) fn correct_late_fact(
     before: &Floor,
     floor: &Floor,
     context: DecisionContext<'_>,
     late: &OrderFact,
+    voids: &RecentVoids,
 ) -> OrderFact {
     let mut draft = DecisionDraft::new(floor, context, derived(late.id, "cancellations"), &late.waiter);
     draft.cancel_voided();
-    draft.correct_outdated(before, late);
+    draft.correct_outdated(before, late, voids);
+    draft.correct_rivals(before, late);
     draft.fact
 }
 

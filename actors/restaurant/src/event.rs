@@ -34,6 +34,17 @@ pub struct OrderFact {
 }
 
 impl OrderFact {
+    pub(crate) fn tickets(&self) -> impl Iterator<Item = &KitchenTicket> {
+        self.events.iter().filter_map(|event| match event {
+            OrderEvent::Ticketed(ticket) => Some(&**ticket),
+            _ => None,
+        })
+    }
+
+    pub(crate) fn tickets_among(&self, ids: &[KitchenTicketId]) -> Vec<&KitchenTicket> {
+        self.tickets().filter(|ticket| ids.contains(&ticket.id)).collect()
+    }
+
     pub(crate) fn mark_added_lines(&mut self, mark: BacklogMark) {
         for event in &mut self.events {
             if let OrderEvent::Added { line, .. } = event {
@@ -183,6 +194,9 @@ pub struct LineChange {
     pub tickets: Vec<KitchenTicketId>,
     /// It counts towards the order's limit of voids.
     pub voided: Money,
+    /// Whoever made the change saw this allergy on the line. Earlier tills do not say.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub allergy_seen: Option<String>,
 }
 
 impl LineChange {
@@ -196,6 +210,7 @@ impl LineChange {
             follows_service: false,
             tickets: Vec::new(),
             voided: Money::ZERO,
+            allergy_seen: Some(line.portion.allergy().to_owned()),
         }
     }
 }

@@ -35,6 +35,7 @@ use crate::online::inbox::OnlineCommand;
 use crate::order::{BacklogMark, Order};
 use crate::order_error::OrderError;
 use crate::recent_commands::RecentCommands;
+use crate::recent_voids::RecentVoids;
 use crate::reports::{EntryLog, StoreRecords};
 use crate::store::{ONLY, OrderStore, RowKind, WriteBatch};
 use crate::till_contacts::TillContacts;
@@ -76,6 +77,7 @@ pub struct RestaurantServer {
     /// This is the number of the last accepted command.
     sequence: u64,
     recent: RecentCommands,
+    voids: RecentVoids,
     seen: BTreeMap<TillId, u64>,
     contacts: TillContacts,
     outgoing: OutgoingTickets,
@@ -173,7 +175,8 @@ impl RestaurantServer {
         let tills = store.records(RowKind::Tills, None).await.map_err(StartError::new)?.pop();
         let contacts = TillContacts::at_start(tills, &floor);
         let outgoing = OutgoingTickets::of(tickets);
-        Ok(RestaurantServer { ports, floor, sequence, recent, seen, contacts, outgoing, routing: None })
+        let voids = RecentVoids::default();
+        Ok(RestaurantServer { ports, floor, sequence, recent, voids, seen, contacts, outgoing, routing: None })
     }
 
     fn begin_commit(&self) -> PendingCommit {
@@ -227,7 +230,8 @@ impl RestaurantServer {
                 }
                 let before = change.floor.clone();
                 change.accept(fact, &Ok(None), PrintedBy::Till, now_ms);
-                let corrections = correct_late_fact(&before, &change.floor, self.context(change, &menu, None), fact);
+                let context = self.context(change, &menu, None);
+                let corrections = correct_late_fact(&before, &change.floor, context, fact, &self.voids);
                 if !corrections.events.is_empty() {
                     change.accept(&corrections, &Ok(None), PrintedBy::Server, now_ms);
                 }
@@ -285,6 +289,7 @@ impl RestaurantServer {
         }
         self.outgoing.delivered.clear();
         for fact in &facts {
+            self.voids.note(fact);
             self.ports.trail.note(TrailAction::unlisted(Redo::step(REDO, fact)));
         }
         if !tickets.is_empty() {

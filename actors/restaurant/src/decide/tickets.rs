@@ -1,6 +1,7 @@
 //! Tells the kitchen the difference between what is wanted and what was sent, one ticket for each station.
 
 mod outdated;
+mod rivals;
 #[cfg(test)]
 mod tests;
 

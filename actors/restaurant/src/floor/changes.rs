@@ -36,6 +36,10 @@ impl Floor {
         let terms = LineTerms { is_free: change.is_free, service, ..line.terms };
         let costs_the_same = line.portion.is_billed_like(&change.portion) && line.terms == terms;
         let old = std::mem::replace(&mut line.portion, change.portion.clone());
+        // A till that was alone must not erase an allergy that it has never seen.
+        if change.allergy_seen.as_ref().is_some_and(|seen| seen != old.allergy()) {
+            line.portion.add_allergy(old.allergy());
+        }
         let count = line.count;
         line.seat = change.seat;
         line.is_held &= line.course == change.course;

@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use super::*;
+use crate::menu::ChosenModifier;
 use crate::setup::RestaurantSetup;
 
 const GOODS: [(&str, &str, i64); 7] = [

@@ -24,6 +24,7 @@ use crate::event::{IncidentKind, OrderFact, OrderIncident};
 use crate::floor::Floor;
 use crate::menu::{ChosenModifier, DishChoice, Menu};
 use crate::order::BacklogMark;
+use crate::recent_voids::RecentVoids;
 use crate::setup::RestaurantSetup;
 use crate::till_contacts::{TillContact, TillContacts};
 use crate::view::{KitchenStatus, RestaurantView};
@@ -66,10 +67,12 @@ struct Diner {
     seen: BTreeMap<TillId, u64>,
     /// The till with this number decides without the server.
     alone: Option<TillId>,
+    voids: RecentVoids,
 }
 
 impl Diner {
     fn apply(&mut self, fact: &OrderFact) -> Vec<OrderIncident> {
+        self.voids.note(fact);
         fact.events.iter().flat_map(|event| self.floor.apply(event, 1)).collect()
     }
 
@@ -100,12 +103,16 @@ impl Diner {
     }
 
     /// Returns what the server tells the kitchen after this fact of a till.
-    fn take_late(&mut self, late: &OrderFact) -> String {
+    fn corrections_of(&mut self, late: &OrderFact) -> OrderFact {
         let before = self.floor.clone();
         self.apply(late);
-        let corrections = correct_late_fact(&before, &self.floor, self.context(&menu()), late);
+        let corrections = correct_late_fact(&before, &self.floor, self.context(&menu()), late, &self.voids);
         self.apply(&corrections);
-        dishes(&corrections)
+        corrections
+    }
+
+    fn take_late(&mut self, late: &OrderFact) -> String {
+        dishes(&self.corrections_of(late))
     }
 
     fn fire(&mut self, order: OrderId) -> String {
@@ -167,17 +174,10 @@ impl Diner {
     }
 }
 
-fn tickets(fact: &OrderFact) -> impl Iterator<Item = &KitchenTicket> {
-    fact.events.iter().filter_map(|event| match event {
-        OrderEvent::Ticketed(ticket) => Some(&**ticket),
-        _ => None,
-    })
-}
-
 /// Lists the rows of the tickets, as in "1 Soup, REPEAT 2 Soup".
 fn dishes(fact: &OrderFact) -> String {
     let mut rows = Vec::new();
-    for ticket in tickets(fact) {
+    for ticket in fact.tickets() {
         let mark = if ticket.is_repeat { "REPEAT " } else { "" };
         rows.extend(ticket.items.iter().map(|item| format!("{mark}{} {}", item.count, item.name)));
         if let Some(TicketNotice { kind: NoticeKind::LinesMoved, items, .. }) = &ticket.notice {
@@ -323,7 +323,7 @@ fn the_server_and_each_lone_till_number_their_tickets_differently() {
     diner.add(order, 1);
     let number = |alone| {
         let sent = Diner { alone, ..diner.clone() }.run(OrderCommand::Send { order });
-        Vec::from_iter(tickets(&sent).map(|ticket| ticket.number.clone())).concat()
+        Vec::from_iter(sent.tickets().map(|ticket| ticket.number.clone())).concat()
     };
     assert_eq!([None, Some(TillId(1)), Some(TillId(2))].map(number), ["1-1", "1-1.1", "1-1.2"]);
 }
@@ -356,7 +356,7 @@ fn each_part_of_a_set_menu_waits_for_its_course() {
 
     let fired = diner.run(OrderCommand::Fire { order });
     assert_eq!(dishes(&fired), "2 Steak");
-    assert!(tickets(&fired).flat_map(|ticket| &ticket.items).all(|item| item.course == 2));
+    assert!(fired.tickets().flat_map(|ticket| &ticket.items).all(|item| item.course == 2));
     diner.run(OrderCommand::Repeat { line: diner.picks(order, 1)[0].0, count: 1 });
     assert_eq!(dishes(&diner.run(OrderCommand::Send { order })), "1 Soup, 1 Steak", "a late guest catches up");
     assert_eq!(diner.fire(order), "3 Cake");
@@ -389,7 +389,7 @@ fn the_kitchen_hears_only_of_the_parts_of_a_set_menu_that_it_has() {
     assert_eq!(Vec::from_iter(waste.goods.iter().map(|goods| &goods.name)), ["Set menu", "Soup"]);
 
     let moved = diner.run(OrderCommand::Move { picks: picks.clone(), to: MoveTarget::Order(other) });
-    let named = tickets(&moved).flat_map(|ticket| &ticket.notice).flat_map(|notice| &notice.items);
+    let named = moved.tickets().flat_map(|ticket| &ticket.notice).flat_map(|notice| &notice.items);
     assert_eq!(Vec::from_iter(named.map(|item| &item.name)), ["Soup"]);
     let change = OrderCommand::Change { picks, choice: Some(set_menu("Fish")), seat: 0, course: 1 };
     assert_eq!(dishes(&diner.run(change)), "");

@@ -1,5 +1,7 @@
 //! What a till has printed without its server, while others changed the same lines.
 
+use messages::v1::kitchen::{ALLERGY_PREFIX, NOTE_PREFIX};
+
 use super::*;
 
 #[test]
@@ -87,4 +89,129 @@ fn a_lone_till_marks_only_the_lines_that_others_know() {
     let context = DecisionContext { unreported: Some(&unreported), ..diner.context(&menu) };
     let sent = decide(&diner.floor, context, &Request::new("Anna", OrderCommand::Send { order })).expect("it is sent");
     assert_eq!(paper(&sent.fact), "2, REPEAT 1");
+}
+
+/// A server and a till that is cut off, which both have an order of soups.
+struct CutLine {
+    server: Diner,
+    till: Diner,
+    order: OrderId,
+}
+
+impl CutLine {
+    fn with_soups(count: u32) -> CutLine {
+        let mut till = Diner { alone: Some(TillId(2)), ..Diner::default() };
+        let order = till.open();
+        till.add(order, count);
+        CutLine { server: Diner { alone: None, ..till.clone() }, till, order }
+    }
+
+    /// Lists the rows that the server prints for this command of the till, with their tables and details.
+    fn late(&mut self, late: &OrderFact) -> Vec<String> {
+        let mut rows = Vec::new();
+        for ticket in self.server.corrections_of(late).tickets() {
+            let moved = ticket.notice.iter().flat_map(|notice| &notice.items);
+            let from = ticket.moved_from.as_ref().map(|from| format!("{from} to ")).unwrap_or_default();
+            let mark = if ticket.is_repeat { "REPEAT " } else { "" };
+            for TicketItem { count, details, .. } in ticket.items.iter().chain(moved) {
+                rows.push(format!("{from}{}: {mark}{count} {}", ticket.place, details.join(" ")).trim().to_owned());
+            }
+        }
+        rows
+    }
+}
+
+impl Diner {
+    fn remark(&mut self, order: OrderId, allergy: &str, note: &str) -> OrderFact {
+        let choice = DishChoice { allergy: allergy.to_owned(), note: note.to_owned(), ..DishChoice::plain("1") };
+        self.run(OrderCommand::Change { picks: self.picks(order, 1), choice: Some(choice), seat: 0, course: 1 })
+    }
+
+    fn move_to(&mut self, order: OrderId, other: OrderId) -> OrderFact {
+        self.run(OrderCommand::Move { picks: self.picks(order, 1), to: MoveTarget::Order(other) })
+    }
+}
+
+#[test]
+fn a_dish_that_both_have_changed_ends_as_on_the_check_and_keeps_every_allergy() {
+    let mut cut = CutLine::with_soups(1);
+    let order = cut.order;
+    let sent = cut.till.run(OrderCommand::Send { order });
+    let changed = cut.till.remark(order, "celery", "");
+    cut.server.remark(order, "", "cold");
+    cut.server.send(order);
+    cut.late(&sent);
+    assert_eq!(
+        cut.late(&changed),
+        [format!("201: -1 {NOTE_PREFIX}cold"), format!("201: REPEAT 1 {ALLERGY_PREFIX}celery")]
+    );
+
+    let mut cut = CutLine::with_soups(1);
+    let order = cut.order;
+    let changed = cut.till.remark(order, "", "cold");
+    cut.server.remark(order, "nuts", "");
+    cut.server.send(order);
+    let with_both = format!("201: 1 {ALLERGY_PREFIX}nuts {NOTE_PREFIX}cold");
+    assert_eq!(cut.late(&changed), [format!("201: -1 {ALLERGY_PREFIX}nuts"), with_both]);
+    assert_eq!(cut.server.floor.orders[&order].checks[0].lines[0].portion.allergy(), "nuts");
+}
+
+#[test]
+fn what_only_the_lone_till_has_done_needs_no_correction() {
+    let mut cut = CutLine::with_soups(2);
+    let order = cut.order;
+    let other = cut.till.run(OrderCommand::Open { kind: OrderKind::Counter, table: None, guests: 1 });
+    let till = &mut cut.till;
+    let facts = [
+        till.run(OrderCommand::Send { order }),
+        till.remark(order, "nuts", ""),
+        till.move_to(order, OrderId(other.id)),
+        till.remark(OrderId(other.id), "", "cold"),
+        till.void(order, 1),
+    ];
+    for fact in [&other].into_iter().chain(&facts) {
+        assert_eq!(cut.late(fact), [""; 0]);
+    }
+    assert_eq!(cut.server.floor.orders[&OrderId(other.id)].checks[0].lines[0].portion.allergy(), "");
+}
+
+#[test]
+fn a_late_ticket_is_cancelled_if_its_dishes_were_voided_but_not_if_they_were_paid() {
+    let mut cut = CutLine::with_soups(3);
+    let order = cut.order;
+    let sent = cut.till.run(OrderCommand::Send { order });
+    let mut paid = cut.server.clone();
+    paid.pay(order);
+    assert_eq!(paid.take_late(&sent), "");
+
+    for _ in 0..3 {
+        cut.server.void(order, 1);
+    }
+    assert_eq!(cut.late(&sent), ["201: -3"]);
+
+    let mut diner = Diner::default();
+    let order = diner.set_menus(1);
+    let fired = Diner { alone: Some(TillId(2)), ..diner.clone() }.run(OrderCommand::Fire { order });
+    diner.void(order, 1);
+    assert_eq!(diner.take_late(&fired), "-1 Steak");
+}
+
+#[test]
+fn a_late_move_or_void_is_repeated_for_the_table_and_the_form_that_the_kitchen_knows() {
+    let mut server = Diner::default();
+    let [order, here, there] = [(); 3].map(|()| server.open());
+    server.add(order, 1);
+    server.send(order);
+    let cut = || CutLine { server: server.clone(), till: server.clone(), order };
+
+    let mut both_move = cut();
+    both_move.server.move_to(order, here);
+    let moved = both_move.till.move_to(order, there);
+    assert_eq!(both_move.late(&moved), ["2 to 3: 1"]);
+
+    let mut one_voids = cut();
+    one_voids.server.move_to(order, here);
+    one_voids.server.remark(here, "", "cold");
+    let voided = one_voids.till.void(order, 1);
+    assert_eq!(one_voids.late(&voided), [format!("2: -1 {NOTE_PREFIX}cold")]);
 }
