@@ -1,5 +1,6 @@
 //! The rules: from a request to its events. Pure, and the same at the server and at a till.
 
+mod backlog;
 mod changes;
 mod direct_sale;
 mod lines;
@@ -17,13 +18,13 @@ use domain::money::Money;
 use messages::v1::kitchen::OrderKind;
 use uuid::Uuid;
 
+pub(crate) use self::backlog::TillBacklog;
 use crate::command::{OrderCommand, Request};
 use crate::event::{Destination, IncidentKind, OrderEvent, OrderFact, OrderIncident};
 use crate::floor::Floor;
 use crate::menu::Menu;
 use crate::order::{Check, CheckId, GuestDetails, LineTerms, Order, OrderHead, OrderId, derived};
 use crate::order_error::OrderError;
-use crate::recent_voids::RecentVoids;
 use crate::till_contacts::TillContact;
 
 pub(crate) use lines::{COUNT_MAX, require_notes};
@@ -309,12 +310,12 @@ pub(crate) fn correct_late_fact(
     floor: &Floor,
     context: DecisionContext<'_>,
     late: &OrderFact,
-    voids: &RecentVoids,
+    backlog: &mut TillBacklog<'_>,
 ) -> OrderFact {
     let mut draft = DecisionDraft::new(floor, context, derived(late.id, "cancellations"), &late.waiter);
     draft.cancel_voided();
-    draft.correct_outdated(before, late, voids);
-    draft.correct_rivals(before, late);
+    draft.correct_outdated(before, late, backlog);
+    draft.correct_rivals(before, late, backlog);
     draft.fact
 }
 

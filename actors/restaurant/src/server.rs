@@ -25,7 +25,7 @@ use tokio::time::timeout;
 use uuid::Uuid;
 
 use crate::command::{OrderCommand, OrderResult, Request};
-use crate::decide::{DecisionContext, correct_late_fact, decide};
+use crate::decide::{DecisionContext, TillBacklog, correct_late_fact, decide};
 use crate::earlier_tills::can_serve;
 use crate::event::{OrderEvent, OrderFact};
 use crate::floor::Floor;
@@ -223,18 +223,26 @@ impl RestaurantServer {
     ) -> Result<(), DbErr> {
         let menu = self.ports.menu.borrow().clone();
         let now_ms = self.ports.clock.now_ms();
-        for fact in &mut report.facts {
+        let mut facts = Vec::new();
+        for fact in std::mem::take(&mut report.facts) {
             if !matches!(self.earlier_outcome(fact.id).await?, Some(Ok(_))) {
-                if !report.ends_backlog {
-                    fact.mark_added_lines(BacklogMark { till, since: change.sequence + 1 });
-                }
-                let before = change.floor.clone();
-                change.accept(fact, &Ok(None), PrintedBy::Till, now_ms);
-                let context = self.context(change, &menu, None);
-                let corrections = correct_late_fact(&before, &change.floor, context, fact, &self.voids);
-                if !corrections.events.is_empty() {
-                    change.accept(&corrections, &Ok(None), PrintedBy::Server, now_ms);
-                }
+                facts.push(fact);
+            }
+        }
+
+        let mut backlog = TillBacklog::new(&self.voids);
+        for (index, fact) in facts.iter().enumerate() {
+            let mut fact = fact.clone();
+            if !report.ends_backlog {
+                fact.mark_added_lines(BacklogMark { till, since: change.sequence + 1 });
+            }
+            let before = change.floor.clone();
+            change.accept(&fact, &Ok(None), PrintedBy::Till, now_ms);
+            backlog.later = &facts[index + 1..];
+            let context = self.context(change, &menu, None);
+            let corrections = correct_late_fact(&before, &change.floor, context, &fact, &mut backlog);
+            if !corrections.events.is_empty() {
+                change.accept(&corrections, &Ok(None), PrintedBy::Server, now_ms);
             }
         }
         Ok(())
@@ -410,11 +418,12 @@ impl Handle<FromTill> for RestaurantServer {
 
         let mut change = self.begin_commit();
         change.sender = Some(till);
-        self.take_facts(&mut change, till, &mut report).await?;
+        // The till's tickets go first, so that screens and the pass have them when their corrections come.
         let has_tickets = !self.outgoing.is_full();
         if has_tickets {
             change.tickets.extend(report.tickets.drain(..).map(|ticket| self.outgoing.kept_apart(ticket)));
         }
+        self.take_facts(&mut change, till, &mut report).await?;
         let outcome = match &report.request {
             Some(request) if !report.has_named_taxes && self.claims_hidden_check(&change.floor, request) => {
                 Some(Err(OrderError::Changed))

@@ -4,12 +4,11 @@ use messages::v1::kitchen::{KitchenTicket, KitchenTicketId, NoticeKind, TicketIt
 use uuid::Uuid;
 
 use super::{add_item, ticket_item};
-use crate::decide::DecisionDraft;
+use crate::decide::{DecisionDraft, TillBacklog};
 use crate::event::{LineLabel, OrderEvent, OrderFact};
 use crate::floor::{Floor, FoundLine};
 use crate::order::{LinePick, Order, OrderLine, derived};
 use crate::portion::{KitchenItem, without};
-use crate::recent_voids::RecentVoids;
 
 /// A till has told the kitchen to make these parts.
 struct LateOrder<'a> {
@@ -30,7 +29,12 @@ pub(super) struct PartsCorrection {
 
 impl DecisionDraft<'_> {
     /// The floor has the `late` fact by now, and `before` lacks it.
-    pub(in crate::decide) fn correct_outdated(&mut self, before: &Floor, late: &OrderFact, voids: &RecentVoids) {
+    pub(in crate::decide) fn correct_outdated(
+        &mut self,
+        before: &Floor,
+        late: &OrderFact,
+        backlog: &mut TillBacklog<'_>,
+    ) {
         for event in &late.events {
             let ordered = match event {
                 OrderEvent::Told { line, by, tickets, about, .. } => LateOrder {
@@ -49,15 +53,43 @@ impl DecisionDraft<'_> {
             let left: u32 = before.trace(&[ordered.pick], |_| true).iter().map(|(_, count)| count).sum();
             // While a portion is left, its line has had the others as voided portions, and they are cancelled already.
             if left == 0 || matches!(event, OrderEvent::CoursesTold { .. }) {
-                self.cancel_gone(&printed, ordered.parts, (count - left).min(voids.portions_of(line)));
+                self.cancel_gone(&printed, ordered.parts, (count - left).min(backlog.voids.portions_of(line)));
             }
             for pick in self.floor.trace(&[ordered.pick], |_| true) {
-                if let Some(printed) = printed.first() {
-                    self.correct_place(&LateOrder { pick, ..ordered }, printed);
-                }
-                self.correct_seat(&LateOrder { pick, ..ordered });
-                self.correct_line(before, &LateOrder { pick, ..ordered });
+                self.correct_pick(before, &LateOrder { pick, ..ordered }, printed.first().copied(), backlog);
             }
+        }
+    }
+
+    fn correct_pick(
+        &mut self,
+        before: &Floor,
+        ordered: &LateOrder<'_>,
+        printed: Option<&KitchenTicket>,
+        backlog: &mut TillBacklog<'_>,
+    ) {
+        let (id, _) = ordered.pick;
+        let Some(known) = before.line(id) else { return };
+        // Nothing overrules a line that somebody has paid for.
+        let is_open = !known.check.has_money();
+        let skips_place = is_open && backlog.overrules_place(ordered.pick);
+        let skips_form = is_open && backlog.overrules_form(ordered.pick);
+        if (skips_place || skips_form) && known.line.sent == 0 {
+            backlog.unknown_to_kitchen.insert(id);
+        }
+
+        if let Some(printed) = printed.filter(|printed| printed.place != known.order.head.place()) {
+            if !skips_place {
+                self.correct_place(ordered, printed);
+            } else if known.line.sent > 0 {
+                backlog.at_two_tables.insert(id);
+            }
+        }
+        if !skips_form {
+            self.correct_seat(ordered);
+            self.correct_line(before, ordered);
+        } else if !without(ordered.parts, &known.line.portion.cooked).is_empty() {
+            backlog.in_other_form.insert(id);
         }
     }
 
@@ -85,13 +117,10 @@ impl DecisionDraft<'_> {
         }
     }
 
-    /// Names the present table of the parts, if the ticket that was `printed` has another.
+    /// Names the present table of the parts, because the ticket that was `printed` has another.
     fn correct_place(&mut self, ordered: &LateOrder<'_>, printed: &KitchenTicket) {
         let (id, _) = ordered.pick;
         let Some(FoundLine { order, .. }) = self.floor.line(id) else { return };
-        if order.head.place() == printed.place {
-            return;
-        }
         let from_order = Some(printed.order).filter(|from| *from != order.head.id.0);
         // A part that was changed too is moved first, so that its cancellation finds it.
         for mut ticket in self.notices(ordered, NoticeKind::LinesMoved, from_order) {

@@ -7,10 +7,10 @@ use std::collections::BTreeMap;
 use messages::v1::kitchen::{KitchenTicket, NoticeKind};
 
 use super::outdated::PartsCorrection;
-use crate::decide::DecisionDraft;
-use crate::event::{OrderEvent, OrderFact};
+use crate::decide::{DecisionDraft, TillBacklog};
+use crate::event::{LineChange, OrderEvent, OrderFact};
 use crate::floor::{Floor, FoundLine};
-use crate::order::{LineId, LinePick, OrderId, OrderLine};
+use crate::order::{LineId, LinePick, Order, OrderId, OrderLine};
 use crate::portion::{KitchenItem, without};
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -19,24 +19,62 @@ struct LineRoute {
     to: OrderId,
 }
 
+/// Holds the parts of a changed line that the kitchen was told to make.
+struct KitchenKnowledge {
+    from_server: Vec<KitchenItem>,
+    from_till: Vec<KitchenItem>,
+}
+
+impl KitchenKnowledge {
+    /// A till prints no change of a line that it takes for unsent.
+    fn after_change(
+        known: &OrderLine,
+        change: &LineChange,
+        late: &OrderFact,
+        backlog: &mut TillBacklog<'_>,
+    ) -> KitchenKnowledge {
+        let sent = Vec::from_iter(known.sent_parts().cloned());
+        if backlog.in_other_form.remove(&known.id) {
+            let at_till = OrderLine { portion: change.portion.clone(), ..known.clone() };
+            let from_server = if backlog.unknown_to_kitchen.contains(&known.id) { Vec::new() } else { sent };
+            return KitchenKnowledge { from_server, from_till: at_till.sent_parts().cloned().collect() };
+        }
+        let printed = late.tickets_among(&change.tickets);
+        let from_server = without(&sent, &rows_of(&printed, &sent, -1));
+        KitchenKnowledge { from_server, from_till: rows_of(&printed, &change.portion.cooked, 1) }
+    }
+}
+
 impl DecisionDraft<'_> {
     /// The floor has the `late` fact by now, and `before` lacks it.
-    pub(in crate::decide) fn correct_rivals(&mut self, before: &Floor, late: &OrderFact) {
+    pub(in crate::decide) fn correct_rivals(
+        &mut self,
+        before: &Floor,
+        late: &OrderFact,
+        backlog: &mut TillBacklog<'_>,
+    ) {
         let mut moved: BTreeMap<LineRoute, Vec<OrderLine>> = BTreeMap::new();
         for event in &late.events {
             match event {
                 OrderEvent::Changed { pick, split, change } => {
-                    let printed = late.tickets_among(&change.tickets);
-                    let ordered = rows_of(&printed, &change.portion.cooked, 1);
-                    self.correct_change(before, *pick, *split, &printed, ordered);
+                    let Some((known, now)) = self.then_and_now(before, *pick, *split) else { continue };
+                    let told = KitchenKnowledge::after_change(known.line, change, late, backlog);
+                    let order = now.order.clone();
+                    let line = now.line.clone();
+                    self.correct_change(&order, line, told);
                 }
-                OrderEvent::Told { line, by, up_to, tickets, .. } if *by < 0 => {
+                OrderEvent::Told { line, by, up_to, tickets, .. }
+                    if *by < 0 && !backlog.unknown_to_kitchen.contains(line) =>
+                {
                     // If the till has missed a course, the whole portion is cancelled again anyway.
                     if let Some(known) = before.line(*line).filter(|known| *up_to >= known.line.sent_up_to) {
-                        self.correct_void(known, by.unsigned_abs(), &late.tickets_among(tickets));
+                        // Its cancellation has only undone its own ticket, if the server has made one for another table.
+                        let mut printed = late.tickets_among(tickets);
+                        printed.retain(|_| !backlog.at_two_tables.contains(line));
+                        self.correct_void(known, by.unsigned_abs(), &printed);
                     }
                 }
-                OrderEvent::Moved { pick, split, .. } => {
+                OrderEvent::Moved { pick: pick @ (id, _), split, .. } if !backlog.unknown_to_kitchen.contains(id) => {
                     let Some((known, now)) = self.then_and_now(before, *pick, *split) else { continue };
                     let route = LineRoute { from: known.order.head.id, to: now.order.head.id };
                     moved.entry(route).or_default().push(now.line.clone());
@@ -72,42 +110,29 @@ impl DecisionDraft<'_> {
         (now.line.sent > 0).then_some((known, now))
     }
 
-    /// The till has `printed` its change, with the parts that it has `ordered`. It prints none for a line that it takes
-    /// for unsent.
-    fn correct_change(
-        &mut self,
-        before: &Floor,
-        pick: LinePick,
-        split: LineId,
-        printed: &[&KitchenTicket],
-        ordered: Vec<KitchenItem>,
-    ) {
-        let Some((known, now)) = self.then_and_now(before, pick, split) else { return };
-        let sent = Vec::from_iter(known.line.sent_parts().cloned());
-        let in_kitchen = [without(&sent, &rows_of(printed, &sent, -1)), ordered.clone()].concat();
-        let wanted = Vec::from_iter(now.line.sent_parts().cloned());
+    fn correct_change(&mut self, order: &Order, line: OrderLine, told: KitchenKnowledge) {
+        let in_kitchen = [told.from_server, told.from_till.clone()].concat();
+        let wanted = Vec::from_iter(line.sent_parts().cloned());
         let mut cancelled = without(&in_kitchen, &wanted);
         // Both may have made the same change, and a course that is not due is not this change's to take back.
-        cancelled.retain(|part| !now.line.portion.cooked.contains(part));
+        cancelled.retain(|part| !line.portion.cooked.contains(part));
         let lacking = without(&wanted, &in_kitchen);
         if cancelled.is_empty() && lacking.is_empty() {
             return;
         }
 
-        let restated = Vec::from_iter(ordered.into_iter().filter(|part| wanted.contains(part)));
-        let order = now.order.clone();
-        let line = OrderLine { count: now.line.count.min(now.line.sent), ..now.line.clone() };
-        self.correct_parts(&order, &line, PartsCorrection { cancelled, ordered: lacking, restated });
+        let mut restated = told.from_till;
+        restated.retain(|part| wanted.contains(part) && cancelled.iter().any(|old| old.station == part.station));
+        let line = OrderLine { count: line.count.min(line.sent), ..line };
+        self.correct_parts(order, &line, PartsCorrection { cancelled, ordered: lacking, restated });
     }
 
-    /// Cancels what the till's own cancellation has not named, or has named at another table.
+    /// Cancels what the till's own cancellation has not named.
     fn correct_void(&mut self, known: FoundLine<'_>, count: u32, printed: &[&KitchenTicket]) {
         let left = self.floor.line(known.line.id).map_or(0, |now| now.line.count);
         let count = count.min(known.line.count.saturating_sub(left)).min(known.line.sent);
-        let at_table =
-            Vec::from_iter(printed.iter().copied().filter(|ticket| ticket.place == known.order.head.place()));
         let sent = Vec::from_iter(known.line.sent_parts().cloned());
-        let cancelled = without(&sent, &rows_of(&at_table, &sent, -1));
+        let cancelled = without(&sent, &rows_of(printed, &sent, -1));
         if count > 0 && !cancelled.is_empty() {
             let line = OrderLine { count, ..known.line.clone() };
             self.correct_parts(known.order, &line, PartsCorrection { cancelled, ..PartsCorrection::default() });

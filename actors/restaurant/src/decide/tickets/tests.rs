@@ -19,7 +19,7 @@ use web::texts::Language;
 
 use super::*;
 use crate::command::{CheckHold, CheckPayment, MoveTarget, OrderCommand, Request};
-use crate::decide::{correct_late_fact, decide};
+use crate::decide::{TillBacklog, correct_late_fact, decide};
 use crate::event::{IncidentKind, OrderFact, OrderIncident};
 use crate::floor::Floor;
 use crate::menu::{ChosenModifier, DishChoice, Menu};
@@ -102,17 +102,24 @@ impl Diner {
         order
     }
 
-    /// Returns what the server tells the kitchen after this fact of a till.
-    fn corrections_of(&mut self, late: &OrderFact) -> OrderFact {
-        let before = self.floor.clone();
-        self.apply(late);
-        let corrections = correct_late_fact(&before, &self.floor, self.context(&menu()), late, &self.voids);
-        self.apply(&corrections);
-        corrections
+    /// Returns what the server tells the kitchen after each of these facts of a till.
+    fn corrections_of(&mut self, facts: &[OrderFact]) -> Vec<OrderFact> {
+        let voids = self.voids.clone();
+        let mut backlog = TillBacklog::new(&voids);
+        let mut all = Vec::new();
+        for (index, late) in facts.iter().enumerate() {
+            let before = self.floor.clone();
+            self.apply(late);
+            backlog.later = &facts[index + 1..];
+            let corrections = correct_late_fact(&before, &self.floor, self.context(&menu()), late, &mut backlog);
+            self.apply(&corrections);
+            all.push(corrections);
+        }
+        all
     }
 
     fn take_late(&mut self, late: &OrderFact) -> String {
-        dishes(&self.corrections_of(late))
+        dishes(&self.corrections_of(std::slice::from_ref(late))[0])
     }
 
     fn fire(&mut self, order: OrderId) -> String {

@@ -108,8 +108,12 @@ impl CutLine {
 
     /// Lists the rows that the server prints for this command of the till, with their tables and details.
     fn late(&mut self, late: &OrderFact) -> Vec<String> {
+        self.report(std::slice::from_ref(late))
+    }
+
+    fn report(&mut self, facts: &[OrderFact]) -> Vec<String> {
         let mut rows = Vec::new();
-        for ticket in self.server.corrections_of(late).tickets() {
+        for ticket in self.server.corrections_of(facts).iter().flat_map(OrderFact::tickets) {
             let moved = ticket.notice.iter().flat_map(|notice| &notice.items);
             let from = ticket.moved_from.as_ref().map(|from| format!("{from} to ")).unwrap_or_default();
             let mark = if ticket.is_repeat { "REPEAT " } else { "" };
@@ -169,9 +173,8 @@ fn what_only_the_lone_till_has_done_needs_no_correction() {
         till.remark(OrderId(other.id), "", "cold"),
         till.void(order, 1),
     ];
-    for fact in [&other].into_iter().chain(&facts) {
-        assert_eq!(cut.late(fact), [""; 0]);
-    }
+    cut.late(&other);
+    assert_eq!(cut.report(&facts), [""; 0]);
     assert_eq!(cut.server.floor.orders[&OrderId(other.id)].checks[0].lines[0].portion.allergy(), "");
 }
 
@@ -197,7 +200,7 @@ fn a_late_ticket_is_cancelled_if_its_dishes_were_voided_but_not_if_they_were_pai
 }
 
 #[test]
-fn a_late_move_or_void_is_repeated_for_the_table_and_the_form_that_the_kitchen_knows() {
+fn a_late_move_or_void_is_repeated_for_what_the_kitchen_knows() {
     let mut server = Diner::default();
     let [order, here, there] = [(); 3].map(|()| server.open());
     server.add(order, 1);
@@ -211,7 +214,39 @@ fn a_late_move_or_void_is_repeated_for_the_table_and_the_form_that_the_kitchen_k
 
     let mut one_voids = cut();
     one_voids.server.move_to(order, here);
-    one_voids.server.remark(here, "", "cold");
     let voided = one_voids.till.void(order, 1);
+    assert_eq!(one_voids.server.clone().take_late(&voided), "", "one ticket needs one cancellation");
+    one_voids.server.remark(here, "", "cold");
     assert_eq!(one_voids.late(&voided), [format!("2: -1 {NOTE_PREFIX}cold")]);
+}
+
+#[test]
+fn a_ticket_that_the_till_has_overruled_itself_is_not_corrected() {
+    let rows = |is_sent_by_server: bool, at_till: fn(&mut Diner, OrderId) -> OrderFact| {
+        let mut cut = CutLine::with_soups(1);
+        let order = cut.order;
+        let facts = [cut.till.run(OrderCommand::Send { order }), at_till(&mut cut.till, order)];
+        cut.server.remark(order, "", "cold");
+        if is_sent_by_server {
+            cut.server.send(order);
+        }
+        cut.report(&facts)
+    };
+    let add_allergy = |till: &mut Diner, order| till.remark(order, "celery", "");
+    let void = |till: &mut Diner, order| till.void(order, 1);
+    assert_eq!(rows(false, add_allergy), [""; 0]);
+    assert_eq!(rows(false, void), [""; 0]);
+    assert_eq!(rows(true, add_allergy), ["201: -1 ! cold", "201: REPEAT 1 !! celery"]);
+    assert_eq!(rows(true, void), ["201: -1 ! cold"]);
+}
+
+#[test]
+fn a_late_void_also_cancels_the_ticket_that_the_server_has_made_for_another_table() {
+    let mut cut = CutLine::with_soups(1);
+    let order = cut.order;
+    let facts = [cut.till.run(OrderCommand::Send { order }), cut.till.void(order, 1)];
+    let other = cut.server.open();
+    cut.server.move_to(order, other);
+    cut.server.send(other);
+    assert_eq!(cut.report(&facts), ["1: -1"]);
 }
