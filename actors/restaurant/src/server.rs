@@ -418,7 +418,6 @@ impl Handle<FromTill> for RestaurantServer {
 
         let mut change = self.begin_commit();
         change.sender = Some(till);
-        // The till's tickets go first, so that screens and the pass have them when their corrections come.
         let has_tickets = !self.outgoing.is_full();
         if has_tickets {
             change.tickets.extend(report.tickets.drain(..).map(|ticket| self.outgoing.kept_apart(ticket)));
