@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use backoffice::rebuild::{self, RebuildScope};
 use chrono::{DateTime, FixedOffset, NaiveDate, TimeDelta};
@@ -19,7 +20,7 @@ use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
 use runtime::clock::Clock;
-use sandbox::{in_system, parse, until};
+use sandbox::{PATIENCE, in_system, parse, until};
 use serde_json::{Map, Value, json};
 use uuid::Uuid;
 
@@ -127,7 +128,7 @@ impl AgeingShop {
         self.chain().wait_for_links().await.expect("the nodes link");
     }
 
-    /// Closes every database, so that its file is whole.
+    /// Closes every database, so that its files can be copied.
     async fn stop(&mut self) {
         let mut databases = Vec::from([Machine::HeadOffice, Machine::Store].map(|server| self.database(server)));
         let mut catalogues = Vec::new();
@@ -142,11 +143,13 @@ impl AgeingShop {
         for catalogue in catalogues {
             catalogue.close().await.expect("it closes");
         }
-        // The other databases close by themselves, and delete their logs when they do.
-        let data = self.path("data");
-        let is_log = |file: &PathBuf| file.to_string_lossy().ends_with("-wal");
-        let is_closed = |machine: &Machine| !machine.files(&data).iter().any(is_log);
-        until("every database is closed", async || MACHINES.iter().all(is_closed).then_some(())).await;
+        // The other databases close by themselves. Their logs may stay, if two connections close at the same moment.
+        let data = self.path("data").canonicalize().expect("the folder exists");
+        let look = async || match open_files().into_iter().find(|file| file.starts_with(&data)) {
+            Some(open) => Err(open.display().to_string()),
+            None => Ok(()),
+        };
+        harness::eventually("every database is closed", PATIENCE, Duration::from_millis(10), look).await;
     }
 
     async fn step(&mut self, till: u32, mut operation: Value) -> Map<String, Value> {
@@ -266,6 +269,12 @@ impl AgeingShop {
         self.start().await;
         self.all_have_arrived().await;
     }
+}
+
+/// Lists the files that this process has open.
+fn open_files() -> Vec<PathBuf> {
+    let descriptors = fs::read_dir("/proc/self/fd").expect("this is Linux").flatten();
+    descriptors.filter_map(|descriptor| fs::read_link(descriptor.path()).ok()).collect()
 }
 
 async fn uids_in<T: sea_orm::TryGetable + Send + 'static>(file: &Path) -> Vec<T> {
