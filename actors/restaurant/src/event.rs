@@ -194,7 +194,7 @@ pub struct LineChange {
     pub tickets: Vec<KitchenTicketId>,
     /// It counts towards the order's limit of voids.
     pub voided: Money,
-    /// Whoever made the change saw this allergy on the line. Earlier tills do not say.
+    /// The waiter who made the change saw this allergy on the line. Earlier tills do not say.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allergy_seen: Option<String>,
 }

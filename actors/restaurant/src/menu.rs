@@ -250,7 +250,7 @@ impl Menu {
 
     /// Makes sure that some station hears of a dish which has none, but whose required choices are cooked.
     ///
-    /// With one such question it is taken for a dish with a side, and with more for a combo.
+    /// A dish with one such question counts as a dish with a side. One with more counts as a combo.
     fn place_undecided(&mut self, index: usize, station_of_others: Option<&String>) {
         let stations = self.stations_of_choices(&self.dishes[index]);
         let is_combo = stations.len() > 1;

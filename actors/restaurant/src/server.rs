@@ -418,11 +418,11 @@ impl Handle<FromTill> for RestaurantServer {
 
         let mut change = self.begin_commit();
         change.sender = Some(till);
+        self.take_facts(&mut change, till, &mut report).await?;
         let has_tickets = !self.outgoing.is_full();
         if has_tickets {
             change.tickets.extend(report.tickets.drain(..).map(|ticket| self.outgoing.kept_apart(ticket)));
         }
-        self.take_facts(&mut change, till, &mut report).await?;
         let outcome = match &report.request {
             Some(request) if !report.has_named_taxes && self.claims_hidden_check(&change.floor, request) => {
                 Some(Err(OrderError::Changed))

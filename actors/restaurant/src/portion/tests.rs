@@ -1,4 +1,4 @@
-//! Whatever a guest has chosen is on some ticket, however the menu is set up.
+//! Every choice of a guest is on some ticket, however the menu is set up.
 
 use serde_json::{Value, json};
 
