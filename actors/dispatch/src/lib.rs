@@ -119,7 +119,7 @@ pub fn register(
 
     if works {
         let early = saved.clone();
-        tree.child(ClockGuard::after_leaps("dispatch/leaps", async move || {
+        tree.child(ClockGuard::after_leaps("dispatch/leaps", async move |_| {
             early.reschedule_early().await?;
             sender::send_early(&early.outbox.database.writer).await
         }));

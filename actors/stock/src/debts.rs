@@ -122,6 +122,16 @@ pub(crate) async fn note_document(
     Ok(())
 }
 
+/// Gives the entry of a document the day that the document has now. A term of payment that counts from it moves too.
+pub(crate) async fn follow_day(change: &StockTransaction, document: &StockDocument) -> Result<(), DbErr> {
+    let Some(entry) = of_document(&change.transaction, document.id).await? else { return Ok(()) };
+    let is_fixed = document.pay_by.is_some() || document.invoice_day.is_some();
+    let pay_by = if is_fixed { entry.pay_by } else { entry.pay_by - (entry.day - document.day()) };
+    let update = Entity::update_many().filter(Column::Id.eq(entry.id));
+    let update = update.col_expr(Column::Day, Expr::value(document.day())).col_expr(Column::PayBy, Expr::value(pay_by));
+    update.execute(&change.transaction).await.map(drop)
+}
+
 async fn void(change: &StockTransaction, who: &str, entry: &Model) -> Result<(), DbErr> {
     add_to_balance(change, &entry.supplier, -entry.amount).await?;
     let update = Entity::update_many().filter(Column::Id.eq(entry.id)).col_expr(Column::VoidedBy, Expr::value(who));

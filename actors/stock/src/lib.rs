@@ -23,6 +23,7 @@ pub mod commands;
 pub mod debts;
 pub mod documents;
 mod invoice;
+mod leaps;
 mod ledger;
 mod locks;
 mod metrics;
@@ -111,7 +112,7 @@ pub fn register(context: &mut NodeContext, ports: StockPorts, follows: bool) -> 
             .tree
             .child(PeriodicTask::spec("stock/sales", ROUND_PAUSE, ROUND_PAUSE, async move || follower.follow().await));
         let stock = backend.stock.clone();
-        context.tree.child(ClockGuard::after_leaps("stock/leaps", async move || stock.redate_after_leap().await));
+        context.tree.child(ClockGuard::after_leaps("stock/leaps", async move |leap| stock.redate_after(leap).await));
     }
     Ok(Some(pages::at_office(backend)))
 }
@@ -242,7 +243,7 @@ impl Stock {
             closed: closing::closed(&transaction).await?,
             transaction,
             scope,
-            now: self.clock.now(),
+            now: self.clock.latest(),
             clock: self.clock.clone(),
             deposits: OnceCell::new(),
             balance_cache: self.balance_cache.clone(),

@@ -9,7 +9,7 @@ pub mod follower;
 mod lines;
 pub(crate) mod moved_days;
 mod pending;
-mod wrong_clocks;
+pub(crate) mod wrong_clocks;
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;

@@ -27,6 +27,7 @@ use tokio::sync::watch;
 
 pub use self::guard::{CLOCK_FILE, ClockDisagrees, ClockGuard, describe_difference};
 use self::trust::ClockTrust;
+pub use self::trust::EndedLeap;
 
 /// The clock of a node: the machine's, or one that is set by hand and never runs back. Cheap to clone.
 #[derive(Clone, Default)]
@@ -203,6 +204,13 @@ impl Clock {
         let local = self.local(trust.map_or_else(|| self.now_ms(), ClockTrust::trusted_ms));
         let settled = trust.map_or(local, |trust| self.local(trust.settled_ms()));
         TrustedTime { local, day: self.day_of(local), settled_day: self.day_of(settled) }
+    }
+
+    /// It is the same as [`Clock::now`], and later while the clock is behind the last trusted time. Records whose order
+    /// matters take it.
+    pub fn latest(&self) -> DateTime<FixedOffset> {
+        let latest_ms = self.trust().map(|trust| trust.now_ms().max(trust.remembered_ms()));
+        self.local(latest_ms.unwrap_or_else(|| self.now_ms()))
     }
 
     /// Whether a stored time lies in the future because the clock was wrong when it was stored.

@@ -188,10 +188,42 @@ pub async fn largest(db: &dyn Executor, above: Money, limit: u64) -> Result<Vec<
     list(db, Entity::find().filter(Column::Total.gt(above.minor())).order_by_desc(Column::Total).limit(limit)).await
 }
 
-/// Lists the receipts whose moment is after `at_ms`. It is meant for the future, where there are few.
-pub async fn dated_after(db: &dyn Executor, at_ms: i64) -> Result<Vec<ReceiptListing>, DbErr> {
-    let select = db::sql("SELECT store, till, sequence, total FROM receipt WHERE at_ms > $1", [at_ms.into()]);
-    select.fetch_rows(db).await?.into_iter().map(ListingRow::into_listing).collect()
+/// All receipts of a till that have a late moment are among these numbers.
+pub struct LateReceipts {
+    pub till: TillAddress,
+    pub numbers: NumberRun,
+}
+
+/// Lists the tills that have receipts whose moment is after `at_ms`, and whose day is not before `from`.
+pub async fn dated_after(db: &dyn Executor, at_ms: i64, from: NaiveDate) -> Result<Vec<LateReceipts>, DbErr> {
+    #[derive(FromQueryResult)]
+    struct TillRow {
+        store: String,
+        till: i64,
+        low: i64,
+        high: i64,
+    }
+
+    // The sums and the joined text keep SQLite on the index of days.
+    let select = "SELECT store, till, MIN(sequence + 0) AS low, MAX(sequence + 0) AS high FROM receipt \
+                  WHERE business_day >= $2 AND at_ms > $1 GROUP BY store || '', store, till";
+    let mut found = Vec::new();
+    for TillRow { store, till, low, high } in db::sql(select, [at_ms.into(), from.into()]).fetch_rows(db).await? {
+        found.push(LateReceipts { till: till_address(&store, till)?, numbers: NumberRun { first: low, last: high } });
+    }
+    Ok(found)
+}
+
+#[derive(FromQueryResult)]
+pub struct ReceiptMoment {
+    pub sequence: i64,
+    pub at_ms: i64,
+}
+
+/// Returns when each of these receipts says that it was made.
+pub async fn moments(db: &dyn Executor, till: &TillAddress, numbers: NumberRun) -> Result<Vec<ReceiptMoment>, DbErr> {
+    let select = "SELECT sequence, at_ms FROM receipt WHERE store = $1 AND till = $2 AND sequence BETWEEN $3 AND $4";
+    till_sql(select, till, &[numbers.first.into(), numbers.last.into()]).fetch_rows(db).await
 }
 
 /// Lists the sale of a return, or up to `limit` returns of a sale, the oldest first.

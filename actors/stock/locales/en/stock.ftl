@@ -225,6 +225,7 @@ word-reversal = Reversal
 word-draft = draft
 word-posted = posted
 word-reversed = reversed
+word-redated = moved back from the time of a wrong clock
 word-deleted = deleted
 word-open = awaited
 word-saved = saved

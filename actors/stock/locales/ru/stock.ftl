@@ -225,6 +225,7 @@ word-reversal = Сторно
 word-draft = черновик
 word-posted = проведён
 word-reversed = сторнирован
+word-redated = перенесён с неверного времени часов
 word-deleted = удалён
 word-open = ожидается
 word-saved = сохранён

@@ -225,6 +225,7 @@ word-reversal = Сторно
 word-draft = чернетка
 word-posted = проведено
 word-reversed = сторновано
+word-redated = перенесено з хибного часу годинника
 word-deleted = видалено
 word-open = очікується
 word-saved = збережено

@@ -23,6 +23,7 @@ use crate::rows::values;
 use crate::rules::document::{check_arrival, check_open, check_posting, outstanding};
 use crate::rules::{MovementKey, MovementType, StockMovement, invoice_number, movements};
 use crate::sales::cursors::FRESH;
+use crate::sales::wrong_clocks;
 use crate::{StockError, StockTransaction, balances, catalogue, debts, setup};
 
 /// An incident names at most this many items.
@@ -276,6 +277,16 @@ async fn start_keeping_stock(change: &StockTransaction, document: &StockDocument
     let transaction = &change.transaction;
     let store = &document.store;
     let since_ms = first_moment_ms(document);
+    if let Some(since_ms) = since_ms
+        && balances::kept_since_ms(transaction, store).await?.is_none()
+    {
+        // Receipts that are here already were made before this document, whatever their clock has said.
+        for ahead in wrong_clocks::tills_ahead(transaction, change.now).await? {
+            if ahead.till.store.as_str() == store {
+                wrong_clocks::pin(change, &ahead, since_ms - 1).await?;
+            }
+        }
+    }
     ledger::add_store(transaction, store).await?;
 
     let begins_later =

@@ -3,21 +3,22 @@
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-use chrono::{DateTime, NaiveDate, NaiveTime};
-use db::QueryExt;
+use chrono::{DateTime, Days, FixedOffset, NaiveDate, NaiveTime};
+use db::Executor;
 use db::bulk::{self, UpsertSpec};
 use db::lookup::KeyedSelect;
-use domain::ids::TillAddress;
 use messages::v1::receipt::Receipt;
 use sea_orm::{DbErr, FromQueryResult};
-use trade::receipts::ReceiptListing;
+use trade::receipts::{LateReceipts, NumberRun, ReceiptMoment};
 
 use super::NextReceipts;
+use crate::StockTransaction;
 use crate::rows::{DAY_MS, values};
-use crate::{Stock, StockError, StockTransaction, rebuild};
 
 /// A till's clock may be this far ahead of the head office's.
-const AHEAD_MAX_MS: i64 = 15 * 60_000;
+pub(crate) const AHEAD_MAX_MS: i64 = 15 * 60_000;
+const SHIFT_DAYS_MAX: u64 = 35;
+const PINNED_AT_ONCE: u16 = 1_000;
 const REDATED: UpsertSpec = UpsertSpec::new("stock_redated", &["store", "till", "sequence", "at_ms"]);
 const CORRECTIONS: KeyedSelect = KeyedSelect {
     columns: "sequence, at_ms",
@@ -85,37 +86,30 @@ pub(super) fn dated(receipt: Cow<'_, Receipt>, at_ms: i64) -> Cow<'_, Receipt> {
     Cow::Owned(Receipt { at, business_day: receipt.business_day.min(at.date_naive()), ..receipt.into_owned() })
 }
 
-impl Stock {
-    /// While the head office's own clock was ahead, no receipt looked wrong. This posts those stores again.
-    pub(crate) async fn redate_after_leap(&self) -> Result<(), StockError> {
-        let latest_ms = self.clock.now_ms() + AHEAD_MAX_MS;
-        for store in self.stores_posted_after(latest_ms).await? {
-            let change = self.begin().await?;
-            let forget = "DELETE FROM stock_redated WHERE store = $1 AND at_ms > $2";
-            db::sql(forget, values![&store, latest_ms]).execute(&change.transaction).await?;
-            rebuild::compute(&change, Some(&store)).await?;
-            change.transaction.commit().await?;
-        }
-        Ok(())
-    }
+/// Lists the tills with receipts that say that they are from after `now`.
+pub(crate) async fn tills_ahead(db: &dyn Executor, now: DateTime<FixedOffset>) -> Result<Vec<LateReceipts>, DbErr> {
+    // A shift keeps its day when its till's clock leaps.
+    let from = now.date_naive() - Days::new(SHIFT_DAYS_MAX);
+    trade::receipts::dated_after(db, now.timestamp_millis() + AHEAD_MAX_MS, from).await
+}
 
-    async fn stores_posted_after(&self, latest_ms: i64) -> Result<Vec<String>, DbErr> {
-        let reader = &self.database.reader;
-        let ahead = trade::receipts::dated_after(reader, latest_ms).await?;
-        let key = |receipt: &ReceiptListing| {
-            let TillAddress { store, till } = &receipt.address;
-            values![store.as_str(), i64::from(till.0), receipt.sequence, receipt.sequence]
-        };
-        let corrections = CORRECTIONS.fetch_each::<RedatedReceipt>(reader, ahead.iter().map(key).collect()).await?;
+/// Stores a moment for each of these receipts that is from the future and has none yet: its own, or `at_most_ms`.
+pub(crate) async fn pin(change: &StockTransaction, ahead: &LateReceipts, at_most_ms: i64) -> Result<(), DbErr> {
+    let LateReceipts { till, numbers } = ahead;
+    let latest_ms = change.now.timestamp_millis() + AHEAD_MAX_MS;
+    for first in (numbers.first..=numbers.last).step_by(PINNED_AT_ONCE.into()) {
+        let page = NumberRun { first, last: first + i64::from(PINNED_AT_ONCE) - 1 };
+        let key = values![till.store.as_str(), i64::from(till.till.0), page.first, page.last];
+        let pinned = CORRECTIONS.fetch_each::<RedatedReceipt>(&change.transaction, vec![key]).await?;
+        let pinned = BTreeSet::from_iter(pinned.iter().flatten().map(|known| known.sequence));
 
-        let mut uncorrected = BTreeSet::new();
-        for (receipt, found) in ahead.iter().zip(corrections) {
-            if found.first().is_none_or(|known| known.at_ms > latest_ms) {
-                uncorrected.insert(receipt.address.store.as_str());
+        let mut rows = Vec::new();
+        for ReceiptMoment { sequence, at_ms } in trade::receipts::moments(&change.transaction, till, page).await? {
+            if at_ms > latest_ms && !pinned.contains(&sequence) {
+                rows.extend(values![till.store.as_str(), i64::from(till.till.0), sequence, at_ms.min(at_most_ms)]);
             }
         }
-        let mut stores: Vec<String> = db::sql("SELECT store FROM stock_store", []).fetch_column(reader).await?;
-        stores.retain(|store| uncorrected.contains(store.as_str()));
-        Ok(stores)
+        bulk::write(&change.transaction, &REDATED, rows).await?;
     }
+    Ok(())
 }

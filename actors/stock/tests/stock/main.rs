@@ -10,6 +10,7 @@ mod drafts;
 mod invoices;
 mod landed_costs;
 mod last_prices;
+mod leaps;
 mod matrix;
 mod month;
 mod order_paper;

@@ -15,7 +15,7 @@ use chrono::Utc;
 use nix::sys::time::TimeValLike;
 use nix::time::{ClockId, clock_gettime};
 
-use super::trust::{ClockTrust, Interval};
+use super::trust::{ClockTrust, EndedLeap, Interval};
 use crate::atomic_file::replace_file;
 use crate::concerns::Concern;
 use crate::node::Tree;
@@ -79,14 +79,15 @@ impl ClockGuard {
     /// Runs `work` when a leap has ended, to mend what was stored with a wrong time. It may run again after a restart.
     pub fn after_leaps<E: Display>(
         path: &str,
-        work: impl AsyncFn() -> Result<(), E> + 'static,
+        work: impl AsyncFn(EndedLeap) -> Result<(), E> + 'static,
     ) -> ChildSpec<PeriodicTask> {
         let mended = Cell::new(None);
         PeriodicTask::spec(path, Duration::ZERO, LEAP_CHECK_INTERVAL, async move || {
-            let ended_ms = ClockGuard::trust().and_then(ClockTrust::recent_leap_end_ms);
-            if ended_ms.is_some() && ended_ms != mended.get() {
-                work().await?;
-                mended.set(ended_ms);
+            if let Some(leap) = ClockGuard::trust().and_then(ClockTrust::recent_leap)
+                && mended.get() != Some(leap)
+            {
+                work(leap).await?;
+                mended.set(Some(leap));
             }
             Ok::<(), E>(())
         })

@@ -51,11 +51,15 @@ struct BelievedStop {
     ended_ms: i64,
 }
 
+/// Says how the doubt about a clock has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-struct EndedLeap {
-    ended_ms: i64,
+pub struct EndedLeap {
+    pub ended_ms: i64,
+    /// The clock was set back by this much at the end. It is negative if it was set forward, and 0 if it was confirmed.
+    #[serde(default)]
+    pub set_back_ms: i64,
     /// By how much the clock was wrong. It is `None` if the clock was right.
-    error_ms: Option<i64>,
+    pub error_ms: Option<i64>,
 }
 
 impl ClockTrust {
@@ -94,7 +98,8 @@ impl ClockTrust {
 
         let is_late_setting = matches!(interval, Interval::Booting { .. }) && self.machine_ms < self.trusted_ms;
         let error_ms = self.leap_ms().filter(|_| !is_late_setting);
-        let ended = error_ms.map(|_| EndedLeap { ended_ms: machine_ms, error_ms });
+        let set_back_ms = self.machine_ms.saturating_add(passed_ms).saturating_sub(machine_ms);
+        let ended = error_ms.map(|_| EndedLeap { ended_ms: machine_ms, set_back_ms, error_ms });
         let leapt_to_ms = self.leapt_to_ms.filter(|_| self.leap_ms().is_none());
         let is_longest = ahead_ms > STEP_MAX_MS.max(self.unproven_ms(machine_ms));
         let believed_stop =
@@ -124,7 +129,7 @@ impl ClockTrust {
         if self.leap_ms().is_none() || !self.agrees_with(agreed_ms) {
             return self;
         }
-        let last_leap = Some(EndedLeap { ended_ms: self.machine_ms, error_ms: None });
+        let last_leap = Some(EndedLeap { ended_ms: self.machine_ms, set_back_ms: 0, error_ms: None });
         // Documents have not followed a clock that was taken for lost.
         let leapt_to_ms = self.leapt_to_ms.filter(|_| !self.is_lost());
         ClockTrust { trusted_ms: self.machine_ms, last_leap, leapt_to_ms, ..self }
@@ -174,10 +179,9 @@ impl ClockTrust {
         self.last_leap.filter(|leap| self.trusted_ms - leap.ended_ms < NOTICE_MS)?.error_ms
     }
 
-    /// Returns when the last leap has ended, if that was in the last days.
-    pub(super) fn recent_leap_end_ms(self) -> Option<i64> {
-        let ended_ms = self.last_leap.filter(|_| self.leap_ms().is_none())?.ended_ms;
-        (self.trusted_ms - ended_ms < CONFIRMATION_MS).then_some(ended_ms)
+    /// Returns the last leap, if it has ended in the last days.
+    pub(super) fn recent_leap(self) -> Option<EndedLeap> {
+        self.last_leap.filter(|leap| self.leap_ms().is_none() && self.trusted_ms - leap.ended_ms < CONFIRMATION_MS)
     }
 
     pub(super) fn remembered_ms(self) -> i64 {
@@ -248,6 +252,7 @@ mod tests {
             let corrected = restarted.after(A_MINUTE, NOON + HOUR_MS);
             assert_eq!((corrected.leap_ms(), corrected.trusted_ms()), (None, NOON + HOUR_MS));
             assert_eq!(corrected.recent_error_ms(), restarted.leap_ms());
+            assert_eq!(corrected.recent_leap().map(|leap| leap.set_back_ms), Some(ahead_ms + MINUTE_MS));
             assert!(corrected.disowns(NOON + ahead_ms) && !corrected.disowns(NOON));
             assert_eq!(corrected.after(Interval::Stopped, NOON + 4 * DAY_MS).recent_error_ms(), None);
         }

@@ -1,0 +1,118 @@
+//! Brings back from the future what was entered while the head office's own clock was ahead.
+//!
+//! Nothing looked wrong then. Documents, receipts and recipes all move by the same time, so that they keep their order.
+
+use std::collections::BTreeSet;
+
+use chrono::{Days, TimeDelta};
+use db::QueryExt;
+use domain::stock::document::{DocumentState, StockDocument, StockDocumentKind};
+use runtime::clock::EndedLeap;
+use sea_orm::DbErr;
+
+use crate::rows::values;
+use crate::sales::wrong_clocks::{self, AHEAD_MAX_MS};
+use crate::{Stock, StockError, StockTransaction, balances, debts, documents, rebuild};
+
+impl Stock {
+    /// A repeat finds nothing more to do.
+    pub async fn redate_after(&self, leap: EndedLeap) -> Result<(), StockError> {
+        let change = self.begin().await?;
+        let transaction = &change.transaction;
+        let future_ms = change.now.timestamp_millis() + AHEAD_MAX_MS;
+        // The sales of a till that is further ahead than this clock was must not decide how far everything moves.
+        let ahead_ms = leap.error_ms.filter(|error_ms| *error_ms > 0);
+        let wrong_end_ms = ahead_ms.map_or(i64::MAX, |ahead_ms| leap.ended_ms + ahead_ms + AHEAD_MAX_MS);
+        for ahead in wrong_clocks::tills_ahead(transaction, change.now).await? {
+            if balances::kept_since_ms(transaction, ahead.till.store.as_str()).await?.is_some() {
+                wrong_clocks::pin(&change, &ahead, wrong_end_ms).await?;
+            }
+        }
+
+        let ids = documents_ahead(&change).await?;
+        let mut last_ms = None;
+        for table in ["(SELECT at_ms FROM stock_redated)", "(SELECT from_ms AS at_ms FROM stock_recipe)"] {
+            let select = format!("SELECT MAX(at_ms) FROM {table} moments WHERE at_ms > $1");
+            last_ms = last_ms.max(db::sql(select, values![future_ms]).fetch_value::<i64>(transaction).await?);
+        }
+        for &id in &ids {
+            last_ms =
+                last_ms.max(last_moment_ms(&documents::get(transaction, id).await?).filter(|at_ms| *at_ms > future_ms));
+        }
+        let Some(last_ms) = last_ms else { return Ok(()) };
+
+        // The clock's last reading before a stop may be some minutes old.
+        let shift = TimeShift { future_ms, back_ms: leap.set_back_ms.max(last_ms - leap.ended_ms) };
+        for store in shift.apply(&change, &ids).await? {
+            rebuild::compute(&change, Some(&store)).await?;
+        }
+        Ok(change.transaction.commit().await?)
+    }
+}
+
+async fn documents_ahead(change: &StockTransaction) -> Result<Vec<i64>, DbErr> {
+    let select = "SELECT id FROM stock_document WHERE day >= $1 AND state <> 'deleted' ORDER BY id";
+    db::sql(select, values![change.now.date_naive() - Days::new(2)]).fetch_column(&change.transaction).await
+}
+
+/// A draft's own time is left out, because somebody may have typed it for a coming delivery.
+fn last_moment_ms(document: &StockDocument) -> Option<i64> {
+    let at = document.at.filter(|_| document.state != DocumentState::Draft);
+    document.lines.iter().filter_map(|line| line.counted_ms).chain(at.map(|at| at.timestamp_millis())).max()
+}
+
+/// It moves every moment after `future_ms` back by `back_ms`.
+#[derive(Clone, Copy)]
+struct TimeShift {
+    future_ms: i64,
+    back_ms: i64,
+}
+
+impl TimeShift {
+    /// Returns the stores whose ledgers must be computed again.
+    async fn apply(self, change: &StockTransaction, document_ids: &[i64]) -> Result<BTreeSet<String>, StockError> {
+        let transaction = &change.transaction;
+        let of_receipts = db::sql("SELECT DISTINCT store FROM stock_redated WHERE at_ms > $1", values![self.future_ms]);
+        let mut stores = BTreeSet::from_iter(of_receipts.fetch_column::<String>(transaction).await?);
+        for [table, column] in [["stock_redated", "at_ms"], ["stock_recipe", "from_ms"], ["stock_store", "since_ms"]] {
+            let update = format!("UPDATE {table} SET {column} = {column} - $2 WHERE {column} > $1");
+            db::sql(update, values![self.future_ms, self.back_ms]).execute(transaction).await?;
+        }
+
+        for &id in document_ids {
+            let mut document = documents::get(transaction, id).await?;
+            if last_moment_ms(&document).is_none_or(|at_ms| at_ms <= self.future_ms) {
+                continue;
+            }
+            let time_before = change.time_of(&document).format("%Y-%m-%d %H:%M").to_string();
+            self.move_document(&mut document);
+            if document.state != DocumentState::Draft {
+                change.fix_times(&mut document);
+                debts::follow_day(change, &document).await?;
+                stores.insert(document.store.clone());
+            }
+            documents::store(change, &mut document).await?;
+            documents::note(change, id, "", "redated", time_before).await?;
+        }
+        Ok(stores)
+    }
+
+    fn move_document(self, document: &mut StockDocument) {
+        let back = TimeDelta::milliseconds(self.back_ms);
+        if let Some(at) = document.at.filter(|at| at.timestamp_millis() > self.future_ms) {
+            document.at = Some(at - back);
+            // A product's last day was counted from the day on which it was made.
+            if document.kind == StockDocumentKind::Production {
+                for line in &mut document.lines {
+                    let days = at.date_naive() - (at - back).date_naive();
+                    line.expires = line.expires.map(|day| if day >= at.date_naive() { day - days } else { day });
+                }
+            }
+        }
+        for counted_ms in document.lines.iter_mut().filter_map(|line| line.counted_ms.as_mut()) {
+            if *counted_ms > self.future_ms {
+                *counted_ms -= self.back_ms;
+            }
+        }
+    }
+}
