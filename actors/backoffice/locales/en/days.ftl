@@ -67,4 +67,4 @@ misdated-no-receipt = There is no receipt { $number }.
 misdated-closed = The books are closed up to { $until }, so no receipt can move into those days or out of them.
 misdated-inbox = Some receipts count for a wrong day
 misdated-advice = Reports show them on a day on which they were not made. You can move them.
-misdated-clock-in-doubt = The clock has jumped. Once it is confirmed, the next sale takes these off the list
+misdated-clock-in-doubt = The clock has jumped, and this day may be right. Choose a day, or confirm the clock and make a sale

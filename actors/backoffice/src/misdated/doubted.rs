@@ -8,11 +8,12 @@ use chrono::NaiveDate;
 use db::bulk::{self, UpsertSpec};
 use db::writes::Writes;
 use db::{Executor, QueryExt};
-use domain::ids::{StoreId, TillId};
+use domain::ids::{StoreId, TillAddress, TillId};
 use domain::money::Money;
 use messages::v1::receipt::{ClockNote, Receipt};
-use runtime::clock::Clock;
+use runtime::clock::{Clock, WallTime};
 use sea_orm::{DatabaseTransaction, DbErr, FromQueryResult, Value};
+use trade::receipts::ReceiptKey;
 
 use super::{MisdatedRun, MisdatingCause, NET, RUNS_MAX};
 use crate::day_corrections::{DayCorrection, IN_RANGE};
@@ -28,6 +29,7 @@ pub(super) const IS_TRUSTED: &str = "NOT EXISTS (SELECT 1 FROM doubted_receipt d
 #[derive(FromQueryResult)]
 struct DoubtedRun {
     till: i64,
+    /// The clock has leapt to this Unix millisecond. It is negated for receipts from before that leap.
     leap: i64,
     business_day: NaiveDate,
     first_number: i64,
@@ -59,19 +61,46 @@ pub(crate) async fn record(transaction: &DatabaseTransaction, receipts: &[&Recei
     Ok(())
 }
 
+/// The first receipt that a till has made under a clock.
+#[derive(FromQueryResult)]
+struct FirstOfLeap {
+    till: i64,
+    sequence: i64,
+}
+
 async fn confirm(transaction: &DatabaseTransaction, receipt: &Receipt, leap: i64) -> Result<(), DbErr> {
-    let store = Value::from(receipt.store.as_str());
+    let of_leap = [Value::from(receipt.store.as_str()), leap.into()];
     // The tills of one machine share its leaps.
-    let delete = "DELETE FROM doubted_receipt WHERE store = $1 AND leap = $2";
-    db::sql(delete, [store.clone(), leap.into()]).execute(transaction).await?;
+    let select =
+        "SELECT till, MIN(sequence) AS sequence FROM doubted_receipt WHERE store = $1 AND leap = $2 GROUP BY till";
+    let mut firsts: Vec<FirstOfLeap> = db::sql(select, of_leap.clone()).fetch_rows(transaction).await?;
+    db::sql("DELETE FROM doubted_receipt WHERE store = $1 AND leap = $2", of_leap).execute(transaction).await?;
+
+    let own = FirstOfLeap { till: receipt.till.0.into(), sequence: stored_sequence(receipt.sequence) };
+    if firsts.iter().all(|first| first.till != own.till) && !follows_same_leap(transaction, receipt, leap).await? {
+        firsts.push(own);
+    }
 
     // A clock that was rightly set back had been ahead unnoticed. The `+ 0` keeps SQLite on the index of days.
     let insert = "INSERT INTO doubted_receipt (store, till, sequence, leap) SELECT store, till, sequence, $5 \
                   FROM receipt WHERE store = $1 AND till + 0 = $3 AND sequence < $4 AND business_day IN \
                   (SELECT business_day FROM sales_store WHERE store = $1 AND business_day > $2) ON CONFLICT DO NOTHING";
-    let numbers = [i64::from(receipt.till.0), stored_sequence(receipt.sequence), leap.saturating_neg()];
-    let values = [store, receipt.business_day.into()].into_iter().chain(numbers.map(Value::from));
-    db::sql(insert, values).execute(transaction).await.map(drop)
+    let right_day = receipt.at.offset().local(leap).date_naive().min(receipt.business_day);
+    for FirstOfLeap { till, sequence } in firsts {
+        let numbers = [till, sequence, leap.saturating_neg()].map(Value::from);
+        let values = [receipt.store.as_str().into(), right_day.into()].into_iter().chain(numbers);
+        db::sql(insert, values).execute(transaction).await?;
+    }
+    Ok(())
+}
+
+async fn follows_same_leap(db: &dyn Executor, receipt: &Receipt, leap: i64) -> Result<bool, DbErr> {
+    let till = TillAddress { store: receipt.store.clone(), till: receipt.till };
+    let before =
+        trade::receipts::find(db, &ReceiptKey::Number { till, sequence: stored_sequence(receipt.sequence) - 1 })
+            .await?;
+    let note = before.and_then(|stored| stored.decode().ok()?.clock);
+    Ok(matches!(note, Some(ClockNote::Confirmed(other) | ClockNote::Doubted(other)) if other == leap))
 }
 
 pub(crate) async fn any_among(db: &dyn Executor, correction: &DayCorrection) -> Result<bool, DbErr> {
@@ -95,14 +124,20 @@ pub async fn find(db: &dyn Executor, store: &StoreId, clock: &Clock) -> Result<V
          WHERE store = $1 GROUP BY till, leap, business_day ORDER BY till, last_number DESC"
     );
     let doubted: Vec<DoubtedRun> = db::sql(select, [store.as_str().into()]).fetch_rows(db).await?;
-    let today = clock.of_store(store.as_str()).today();
+    let clock = clock.of_store(store.as_str());
+    let today = clock.today();
     let mut runs = Vec::new();
     for of_leap in doubted.chunk_by(|one, other| one.till == other.till && one.leap == other.leap) {
         let latest = &of_leap[0];
         let Ok(till) = latest.till.try_into().map(TillId) else { continue };
         let day_before = trusted_day(db, store, latest, "sequence < $3 ORDER BY sequence DESC").await?;
         let day_after = trusted_day(db, store, latest, "sequence > $3 ORDER BY sequence").await?;
-        let right_day = day_after.or((latest.business_day > today).then_some(today));
+        // These were made before a clock was set back to that time.
+        let set_back_to = (latest.leap < 0).then(|| clock.day_of(clock.local(latest.leap.saturating_neg())));
+        // After a holiday that nobody has confirmed, the days are right although the next receipt says nothing of it.
+        let possible_days = day_after.and(day_before).unwrap_or_default()..=day_after.unwrap_or(today);
+        let is_possible = of_leap.iter().all(|run| possible_days.contains(&run.business_day));
+        let right_day = set_back_to.or((!is_possible).then(|| day_after.unwrap_or(today)));
         let cause = if right_day.is_some() { MisdatingCause::WrongClock } else { MisdatingCause::ClockInDoubt };
         let error = latest.business_day - right_day.unwrap_or(latest.business_day);
 

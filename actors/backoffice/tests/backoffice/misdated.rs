@@ -118,16 +118,19 @@ async fn receipts_of_a_doubted_clock_are_listed_until_it_is_confirmed_or_a_perso
         let runs = misdated::doubted::find(&shop.database.reader, &StoreId::new("S1").unwrap(), &clock).await.unwrap();
         Vec::from_iter(runs.iter().map(|run| format!("{} {} {:?}", run.proposal.first, run.proposal.day, run.cause)))
     };
+    let morning_ms = |date: &str| at(&format!("{date}T09:00:00+03:00")).timestamp_millis();
+    let doubted = |date| Some(ClockNote::Doubted(morning_ms(date)));
+    let confirmed = |date| Some(ClockNote::Confirmed(morning_ms(date)));
     sell(1, "2026-10-01", None).await;
-    sell(2, "2026-11-01", Some(ClockNote::Doubted(1))).await;
+    sell(2, "2026-11-01", doubted("2026-11-01")).await;
     assert_eq!(listed().await, ["2 2026-11-01 ClockInDoubt"]);
-    sell(3, "2026-11-01", Some(ClockNote::Confirmed(1))).await;
-    sell(4, "2026-11-01", Some(ClockNote::Doubted(2))).await;
+    sell(3, "2026-11-01", confirmed("2026-11-01")).await;
+    sell(4, "2026-11-01", Some(ClockNote::Doubted(morning_ms("2026-11-01") + 1))).await;
     sell(5, "2026-11-01", None).await;
     assert_eq!(listed().await, [""; 0], "the holiday is confirmed, and a wrong hour has changed no day");
 
-    sell(6, "2026-11-12", Some(ClockNote::Doubted(3))).await;
-    sell(7, "2026-11-13", Some(ClockNote::Doubted(3))).await;
+    sell(6, "2026-11-12", doubted("2026-11-12")).await;
+    sell(7, "2026-11-13", doubted("2026-11-12")).await;
     sell(8, "2026-11-03", None).await;
     assert_eq!(listed().await, ["7 2026-11-03 WrongClock", "6 2026-11-02 WrongClock"]);
     shop.move_to(6, 6, "2026-11-02").await;
@@ -136,8 +139,21 @@ async fn receipts_of_a_doubted_clock_are_listed_until_it_is_confirmed_or_a_perso
     assert_eq!(day_corrections::all(&shop.database.reader).await.unwrap().len(), 2);
 
     sell(9, "2026-11-21", None).await;
-    sell(10, "2026-11-20", Some(ClockNote::Confirmed(4))).await;
+    sell(10, "2026-11-20", confirmed("2026-11-20")).await;
     assert_eq!(listed().await, ["9 2026-11-20 WrongClock"], "a clock that starts one day ahead is believed at first");
+    shop.move_to(9, 9, "2026-11-20").await;
+
+    // The wrong day has come before the next sale.
+    sell(11, "2026-11-24", None).await;
+    sell(12, "2026-11-25", confirmed("2026-11-22")).await;
+    sell(13, "2026-11-26", confirmed("2026-11-22")).await;
+    assert_eq!(listed().await, ["11 2026-11-22 WrongClock"]);
+    shop.move_to(11, 11, "2026-11-22").await;
+
+    sell(14, "2026-12-05", doubted("2026-12-05")).await;
+    sell(15, "2026-12-12", doubted("2026-12-12")).await;
+    sell(16, "2026-12-12", confirmed("2026-12-12")).await;
+    assert_eq!(listed().await, ["14 2026-12-05 ClockInDoubt"], "a stall that opens weekly has confirmed only once");
 }
 
 #[tokio::test]
@@ -192,6 +208,9 @@ async fn a_shift_still_agrees_with_its_receipts_after_one_has_moved() {
     let closed = closing("S1", 1, 1, "2026-11-25T22:00:00+03:00", &sales);
     shop.apply(&[shop.received("S1", &Document::ShiftClosed(Box::new(closed)))]).await;
     shop.move_to(2, 2, "2026-11-28").await;
+    let closed_ms = at("2026-11-25T22:00:00+03:00").timestamp_millis();
+    let has_closed = async |from_ms| trade::shifts::any_just_closed(&shop.database.reader, from_ms..=i64::MAX).await;
+    assert_eq!([has_closed(closed_ms).await.unwrap(), has_closed(closed_ms + 1).await.unwrap()], [true, false]);
     let report = shop.csv("four_way", &[]).await;
     assert!(report.contains("2026-11-25,S1,1,1,20.00,20.00,") && report.contains(",ok,"), "{report}");
 }
