@@ -69,8 +69,14 @@ fn count_files(backup: &VerifiedBackup) -> String {
 }
 
 async fn back_up(machine: &BackupMachine, to: &Path, postgres: PostgresHandling) -> anyhow::Result<String> {
-    let files = count_files(&copying::back_up(machine, to, postgres).await?);
+    let backup = copying::back_up(machine, to, postgres).await?;
+    let files = count_files(&backup);
     let mut report = format!("copied {files} from {} to {}\n", machine.data.display(), to.display());
+    for till in machine.nodes.iter().filter(|node| node.kind == NodeKind::Till) {
+        if backup.folder_of(till).is_some() && !backup.files.contains(&till.file) {
+            report += &format!("till {} is damaged, and is left out: run `store-node repair`\n", till.name);
+        }
+    }
     for database in machine.nodes.iter().filter_map(NodeData::location) {
         if matches!(database, Location::Postgres(_)) && postgres == PostgresHandling::LeftOut {
             report += &format!(
@@ -103,7 +109,11 @@ async fn verify(folder: &Path, backup: &Path) -> anyhow::Result<String> {
             backup.display()
         ));
     }
-    Ok(format!("{} is whole: {files} {about}\n", backup.display()))
+    let mut report = format!("{} is whole: {files} {about}\n", backup.display());
+    for file in &verified.damaged {
+        report += &format!("{} was damaged already: its till gets its receipts from the store\n", file.display());
+    }
+    Ok(report)
 }
 
 /// The caller has claimed the machine's databases. The report needs `rights` to describe lost users and tokens.

@@ -146,6 +146,23 @@ impl BackupContents {
     }
 }
 
+/// A damaged till must not hold up the backups of its store. This returns `error` if `file` is any other database.
+pub(crate) async fn leave_out_if_damaged(
+    machine: &BackupMachine,
+    label: &BackupLabel,
+    file: &Path,
+    error: anyhow::Error,
+) -> anyhow::Result<()> {
+    let path = machine.data.join(file);
+    match label.refillable_till(file) {
+        Some(till) if manifest::check_database(&path).await.is_err() => {
+            tracing::warn!(till, file = %path.display(), "a damaged database is left out of the backup");
+            Ok(())
+        }
+        _ => Err(error.context(format!("{} cannot be copied", path.display()))),
+    }
+}
+
 /// Dumps the databases that are on PostgreSQL into the folder `to`, and returns the names of the dumps.
 async fn dump_all(nodes: &[NodeData], to: &Path) -> anyhow::Result<Vec<PathBuf>> {
     let mut dumps = Vec::new();
@@ -181,10 +198,16 @@ pub(crate) async fn copy_contents(
     fs::set_permissions(to, fs::Permissions::from_mode(0o700)).ok();
 
     let mut extras = if postgres == PostgresHandling::Dumped { dump_all(&nodes, to).await? } else { Vec::new() };
-    for file in &databases {
-        let suffix = if as_before_upgrade.contains(file) { BEFORE_UPGRADE } else { "" };
-        let from = with_suffix(&machine.data.join(file), suffix);
-        snapshot(&from, &to.join(file)).await.with_context(|| format!("{} cannot be copied", from.display()))?;
+    let mut listed = Vec::new();
+    for file in databases {
+        let suffix = if as_before_upgrade.contains(&file) { BEFORE_UPGRADE } else { "" };
+        match snapshot(&with_suffix(&machine.data.join(&file), suffix), &to.join(&file)).await {
+            Ok(()) => listed.push(file),
+            Err(error) => {
+                leave_out_if_damaged(machine, &label, &file, error).await?;
+                fs::remove_file(to.join(file)).ok();
+            }
+        }
     }
     for settings in &machine.settings_files {
         let copy = settings.path_in_backup();
@@ -193,7 +216,7 @@ pub(crate) async fn copy_contents(
         }
     }
 
-    let mut draft = BackupDraft { folder: to.to_owned(), label, listed: databases, extras };
+    let mut draft = BackupDraft { folder: to.to_owned(), label, listed, extras };
     let data = machine.data.clone();
     let finish = move || {
         for file in others {

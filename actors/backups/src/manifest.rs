@@ -40,6 +40,13 @@ impl BackupLabel {
         }
     }
 
+    /// Returns the till that owns this file, if the backup also has its store. The store then has all that it has sent.
+    pub(crate) fn refillable_till(&self, file: &Path) -> Option<&str> {
+        let has_store = |till: &str| till.split_once('/').is_some_and(|(store, _)| self.nodes.contains_key(store));
+        let owner = self.nodes.iter().find(|(name, folder)| has_store(name) && file.starts_with(folder));
+        owner.map(|(name, _)| name.as_str())
+    }
+
     pub(crate) fn names(&self) -> String {
         Vec::from_iter(self.nodes.keys().map(String::as_str)).join(", ")
     }
@@ -51,6 +58,8 @@ pub(crate) struct VerifiedBackup {
     pub(crate) label: Option<BackupLabel>,
     pub(crate) at_ms: i64,
     pub(crate) files: Vec<PathBuf>,
+    /// These databases of tills were damaged before they were copied. They are not among `files`.
+    pub(crate) damaged: Vec<PathBuf>,
 }
 
 impl VerifiedBackup {
@@ -123,14 +132,20 @@ pub(crate) async fn check_database(file: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Checks the size and the hash of every file, and the structure of every SQLite database.
+/// Checks the size and the hash of every file, and the structure of every SQLite database. One till's damage does not
+/// spoil the backup of its store.
 pub(crate) async fn verify(backup: &Path) -> anyhow::Result<VerifiedBackup> {
     let checked = async {
         let folder = backup.to_owned();
-        let verified = tokio::task::spawn_blocking(move || verify_files(&folder)).await??;
+        let mut verified = tokio::task::spawn_blocking(move || verify_files(&folder)).await??;
         for file in verified.files.iter().filter(|file| is_database(file)) {
-            check_database(&backup.join(file)).await.with_context(|| format!("{} is damaged", file.display()))?;
+            let Err(error) = check_database(&backup.join(file)).await else { continue };
+            if verified.label.as_ref().and_then(|label| label.refillable_till(file)).is_none() {
+                return Err(error.context(format!("{} is damaged", file.display())));
+            }
+            verified.damaged.push(file.clone());
         }
+        verified.files.retain(|file| !verified.damaged.contains(file));
         anyhow::Ok(verified)
     };
     checked.await.with_context(|| format!("{} is not a whole backup", backup.display()))
@@ -168,7 +183,7 @@ fn verify_files(backup: &Path) -> anyhow::Result<VerifiedBackup> {
     }
     let listed_at: chrono::DateTime<chrono::Utc> = fs::metadata(backup.join(LIST_FILE))?.modified()?.into();
     let at_ms = label.as_ref().map_or(listed_at.timestamp_millis(), |label| label.at_ms);
-    Ok(VerifiedBackup { label, at_ms, files })
+    Ok(VerifiedBackup { label, at_ms, files, damaged: Vec::new() })
 }
 
 fn verify_hashes(backup: &Path) -> anyhow::Result<()> {

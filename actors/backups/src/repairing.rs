@@ -5,11 +5,16 @@ use std::path::{Path, PathBuf};
 
 use db::backup::with_suffix;
 use db::database::Location;
+use runtime::atomic_file::replace_file;
 
 use crate::copying::{self, make_private_folder};
 use crate::machine::{BackupMachine, HEAD_OFFICE, NodeData, NodeKind};
 use crate::manifest::{self, check_database, is_database};
 use crate::restoring::next_replaced_folder;
+
+/// It names the nodes that have begun anew, until the restore replaces the data folder. Their databases are whole, and
+/// after a failure they may still lack receipts.
+const REFILLING_FILE: &str = "refilling.new";
 
 /// Lists those of a till's databases that fail their check, relative to the data folder.
 pub(crate) async fn damaged_databases(machine: &BackupMachine, till: &NodeData) -> anyhow::Result<Vec<PathBuf>> {
@@ -64,28 +69,34 @@ pub async fn repair_tills(machine: &BackupMachine) -> anyhow::Result<String> {
 
 /// A restore keeps only the receipts that a till gives back. So a lost till must first get them from a server of its
 /// machine that is still whole. This clears the way for that, and returns the names of the nodes that begin anew.
+/// If that fails, the next call names them again.
 pub async fn clear_for_refill(machine: &BackupMachine, backup: &Path) -> anyhow::Result<Vec<String>> {
+    let unfinished = fs::read_to_string(machine.data.join(REFILLING_FILE)).unwrap_or_default();
+    let is_unfinished = |node: &NodeData| unfinished.lines().any(|name| name == node.name);
     let mut files = Vec::new();
     let mut names = Vec::new();
     for till in machine.nodes.iter().filter(|node| node.kind == NodeKind::Till) {
         let damaged = damaged_databases(machine, till).await?;
-        if !damaged.is_empty() || !is_whole(machine, till).await {
+        if !damaged.is_empty() || is_unfinished(till) || !is_whole(machine, till).await {
             files.extend(damaged);
             names.push(till.name.clone());
         }
     }
     let store = machine.nodes.iter().find(|node| node.location().is_some() && node.name != HEAD_OFFICE);
     let Some(store) = store.filter(|_| !names.is_empty()) else { return Ok(Vec::new()) };
-    if !is_whole(machine, store).await {
+    let is_store_whole = is_whole(machine, store).await;
+    if !is_store_whole || is_unfinished(store) {
         match machine.nodes.iter().find(|node| node.name == HEAD_OFFICE) {
-            Some(office) if is_whole(machine, office).await => files.push(store.file.clone()),
+            Some(office) if is_whole(machine, office).await => names.push(store.name.clone()),
+            _ if is_store_whole => {}
             _ => return Ok(Vec::new()),
         }
-        names.push(store.name.clone());
+        files.extend((!is_store_whole).then(|| store.file.clone()));
     }
 
     // A backup that is refused must leave everything as it was.
     manifest::verify(backup).await?;
+    replace_file(&machine.data.join(REFILLING_FILE), names.join("\n").as_bytes())?;
     put_aside(machine, &files)?;
     Ok(names)
 }

@@ -52,7 +52,7 @@ pub(crate) async fn restore(
     }
 
     let copy = from.join(part);
-    let spared = spared_tills(machine, &copy, whole_till).await?;
+    let spared = spared_tills(machine, &copy, &files, whole_till).await?;
 
     let staging = machine.data.join(STAGING_FOLDER);
     fs::remove_dir_all(&staging).ok();
@@ -103,6 +103,7 @@ pub(crate) async fn restore(
 async fn spared_tills<'a>(
     machine: &'a BackupMachine,
     copy: &Path,
+    files: &[PathBuf],
     whole_till: WholeTill,
 ) -> anyhow::Result<Vec<&'a NodeData>> {
     let mut spared = Vec::new();
@@ -110,8 +111,7 @@ async fn spared_tills<'a>(
     for node in &machine.nodes {
         let is_same = machine.refilled.contains(&node.name) || require_same_installation(machine, node, copy).await?;
         is_same_server |= is_same && node.location().is_some();
-        let is_added_since =
-            is_same_server && machine.data.join(&node.file).exists() && !copy.join(&node.file).exists();
+        let is_added_since = is_same_server && machine.data.join(&node.file).exists() && !files.contains(&node.file);
         let may_stay = node.kind == NodeKind::Till && whole_till == WholeTill::Spared && (is_same || is_added_since);
         if may_stay && is_spared(machine, node).await? {
             spared.push(node);

@@ -171,9 +171,11 @@ async fn restore_data(from: &Path, config: &Path, whole_till: WholeTill) -> anyh
         data.refilled = repairing::clear_for_refill(&data, from).await?;
     }
     if !data.refilled.is_empty() {
-        eprintln!("first, the damaged or missing data of {} is fetched from the node above", data.refilled.join(", "));
+        println!("first, the damaged or missing data of {} is fetched from the node above", data.refilled.join(", "));
         let refilled = run::refill_tills(&settings, &data.refilled).await;
-        refilled.context("that has failed. Give up the receipts since the backup with --replace-till")?;
+        refilled.context(
+            "that has failed. Repeat this command, or give up the receipts since the backup with --replace-till",
+        )?;
     }
     let report = commands::run_restore(&data, from, whole_till, &machine::rights::all()).await?;
     // The claims are lock files next to the databases, and have moved with their folders.

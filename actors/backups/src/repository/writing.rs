@@ -122,9 +122,13 @@ impl SnapshotWriter<'_> {
             }
         }
         for file in &contents.databases {
-            let from = machine.data.join(file);
-            let frozen =
-                FrozenDatabase::open(&from).await.with_context(|| format!("{} cannot be read", from.display()))?;
+            let frozen = match FrozenDatabase::open(&machine.data.join(file)).await {
+                Ok(frozen) => frozen,
+                Err(error) => {
+                    copying::leave_out_if_damaged(machine, &contents.label, file, error.into()).await?;
+                    continue;
+                }
+            };
             let pages = frozen.pages();
             let bytes = pages.bytes();
             let lists = self.add_contents(Source::Database(pages), bytes).await;
