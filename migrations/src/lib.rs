@@ -133,6 +133,7 @@ impl MigratorTrait for ServerMigrator {
             trade::m20270103_shift_notes::Migration::boxed(),
             dataserver::m20270103_item_sources::Migration::boxed(),
             trade::m20270103_doubted_receipts::Migration::boxed(),
+            trade::m20270104_salvaged_receipts::Migration::boxed(),
         ]
     }
 }

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use reqwest::{Method, StatusCode};
+use sandbox::office::until_ok;
 use sandbox::program::{CommandFailure, Program, binary, free_port, output_of};
 use sandbox::until;
 use sandbox::visitor::{Visitor, with_form};
@@ -78,6 +79,15 @@ impl ChainComputer {
         below.enrol_at(self);
         below.start().await;
         below
+    }
+
+    /// Gives the store till 2, which runs on its server. This is the head office.
+    pub(super) async fn add_hosted_till(&self) {
+        let owner = self.owner().await;
+        let form = [("store", "S1"), ("name", ""), ("machine", "store-server")];
+        let name_till = async || owner.try_send_json(Method::PUT, "/api/v1/stores/S1/tills/1", &json!({})).await.ok();
+        until("the record of till 1", name_till).await;
+        until_ok("till 2", async || owner.post("/business/stores/add-till", &form).await).await;
     }
 
     pub(super) fn enrol_at(&self, above: &ChainComputer) {

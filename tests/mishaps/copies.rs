@@ -39,9 +39,22 @@ fn a_store_that_has_lost_its_disk_gets_its_backup_from_the_head_office() {
         let owner = server.owner().await;
         back_up(&owner).await;
 
+        let port = free_port();
+        let log = server.folder.join("rehearsal.log");
+        let mut command = server.program(&["rehearse", &address, "--port", &port.to_string()]);
+        let rehearsal = Program::spawn(&mut command, log.clone());
+        let printed = async || fs::read_to_string(&log).ok().filter(|log| log.contains("with the password "));
+        let password = between(&until("the password", printed).await, "with the password ", "\n").to_owned();
+        let visitor = Visitor::sign_in(&format!("http://127.0.0.1:{port}"), "rehearsal", &password).await.unwrap();
+        shows(&visitor, "/receipts/S1/1/1", "This is a rehearsal").await;
+        rehearsal.end_by(Signal::SIGINT).await;
+
         fs::remove_dir_all(office.folder.join("data/store-backups")).unwrap();
         assert!(owner.post("/backups", &[("do", "rehearse")]).await.unwrap_err().contains("are no backups"));
         assert!(owner.page("/backups").await.contains("There is no backup in this place"));
+
+        office.command(&["node", "revoke", "S1"]).unwrap();
+        shows(&office.owner().await, "/business/store?store=S1", "The server of this store is revoked").await;
     });
 }
 

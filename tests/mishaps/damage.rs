@@ -84,16 +84,24 @@ fn a_copied_till_is_salvaged_and_a_damaged_one_repaired() {
         till.start().await;
         let mut keyboard = till.keyboard(3).await;
         keyboard.sell_milk().await;
-        keyboard.close_shift().await;
         has_sales(3).await;
-        shows(&owner, "/api/v1/reports/reconcile", "numbers_skipped").await;
 
         server.stop();
+        keyboard.shows("No server").await;
         let salvage = || server.command(&["salvage", image.to_str().unwrap()]).unwrap();
         assert!(salvage().contains("S1/3-3 of"));
         assert!(salvage().contains("0 new receipts"));
         server.start().await;
         has_sales(4).await;
+        keyboard.shows("Online").await;
+        keyboard.close_shift().await;
+        let findings = shows(&owner, "/api/v1/reports/reconcile", "numbers_skipped").await;
+        let compared = shows(&owner, "/api/v1/reports/four_way", "\"ok\"").await;
+        assert_eq!(
+            compared.matches("\"4.00\"").count(),
+            2,
+            "the Z report has the salvaged sale: {compared} {findings}"
+        );
 
         till.stop();
         damage(&data.join("S1/till-3/till.sqlite"));
@@ -104,6 +112,98 @@ fn a_copied_till_is_salvaged_and_a_damaged_one_repaired() {
         let shifts = owner.json("/api/v1/reports/shifts").await;
         let number: u32 = shifts[1]["shift"].as_str().unwrap().parse().unwrap();
         assert!(number > 10, "a lost shift may have had the next number");
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_salvaged_receipt_reaches_its_gift_card_after_later_sales() {
+    in_system(async {
+        let mut shop = ShopComputer::set_up("store").await;
+        let balance = issue_gift_card(&shop.owner().await, "").await;
+        shop.sell(1).await;
+        shop.command(&["backup", "copy"]).unwrap();
+        offer_gift_card(&mut shop, &balance).await;
+        shop.receipt(2).await;
+        shop.stop();
+        shop.command(&["restore", "copy", "--replace-till"]).unwrap();
+        shop.start(None);
+        shop.scan_milk().await;
+        shop.terminal().pay(CASH).await;
+        shows(&shop.owner().await, SALES, "\"2.00\"").await;
+        shows(&shop.owner().await, &balance, "\"balance\":\"50.00\"").await;
+
+        shop.stop();
+        assert!(shop.command(&["salvage", "data/replaced-1"]).unwrap().contains("S0001/1-2 of"));
+        shop.start(None);
+        let owner = shop.owner().await;
+        shows(&owner, SALES, "\"3.00\"").await;
+        shows(&owner, &balance, "\"balance\":\"49.00\"").await;
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_replaced_server_that_joins_again_says_what_to_do_and_loses_no_sale() {
+    in_system(async {
+        let folder = tempfile::tempdir().unwrap();
+        let mut office = ChainComputer::office(folder.path(), None).await;
+        let mut server = office.add_below().await;
+        server.keyboard(1).await.sell_milk().await;
+        shows(&office.owner().await, SALES, "\"1.00\"").await;
+        let manager = server.owner().await;
+        office.stop();
+        server.keyboard(1).await.sell_milk().await;
+        shows(&manager, SALES, "\"2.00\"").await;
+        server.stop();
+        office.start().await;
+        let owner = office.owner().await;
+
+        let [data, old, new] = ["data", "old", "new"].map(|name| server.folder.join(name));
+        fs::rename(&data, &old).unwrap();
+        server.enrol_at(&office);
+        server.start().await;
+        server.keyboard(1).await.sell_milk().await;
+        shows(&owner, SALES, "\"2.00\"").await;
+
+        let mut swap = async |aside: &Path, back: &Path| {
+            server.stop();
+            fs::rename(&data, aside).unwrap();
+            fs::rename(back, &data).unwrap();
+            server.enrol_at(&office);
+            server.start().await;
+        };
+        swap(&new, &old).await;
+        shows(&owner, "/inbox", "A machine is refused").await;
+        shows(&owner, "/api/v1/nodes", "store-node salvage").await;
+        swap(&old, &new).await;
+        server.owner().await;
+        server.stop();
+        server.command(&["salvage", "old"]).unwrap();
+        server.start().await;
+        shows(&owner, SALES, "\"3.00\"").await;
+    });
+}
+
+#[test]
+#[ignore = "long"]
+fn a_damaged_till_and_a_revoked_server_raise_alarms_and_backups_go_on() {
+    in_system(async {
+        let folder = tempfile::tempdir().unwrap();
+        let office = ChainComputer::office(folder.path(), None).await;
+        let mut server = office.add_below().await;
+        office.add_hosted_till().await;
+        server.keyboard(2).await.sell_milk().await;
+        server.stop();
+        damage(&server.folder.join("data/S1/till-2/till.sqlite"));
+        server.start().await;
+        shows(&office.owner().await, "/api/v1/alarms", "till_damaged").await;
+        let manager = server.owner().await;
+        back_up(&manager).await;
+        manager.submit("/backups", &[("do", "rehearse")]).await;
+
+        office.command(&["node", "revoke", "S1"]).unwrap();
+        shows(&manager, "/inbox", "The head office no longer admits this server").await;
     });
 }
 

@@ -102,11 +102,7 @@ impl AgeingChain {
         let ahead_s = DAY_S + 9 * 3_600 - i64::from(Utc::now().num_seconds_from_midnight());
         let office = ChainComputer::office(folder, Some(ahead_s)).await;
         let server = office.add_below().await;
-        let owner = office.owner().await;
-        let form = [("store", "S1"), ("name", ""), ("machine", "store-server")];
-        let name_till = async || owner.try_send_json(Method::PUT, "/api/v1/stores/S1/tills/1", &json!({})).await.ok();
-        sandbox::until("the record of till 1", name_till).await;
-        until_ok("till 2", async || owner.post("/business/stores/add-till", &form).await).await;
+        office.add_hosted_till().await;
         let till = server.add_below().await;
         let computers = [office, server, till];
         let mut chain = AgeingChain { computers, ahead_s, sales: BTreeMap::new(), backed_up: BTreeSet::new() };

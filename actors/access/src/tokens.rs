@@ -32,11 +32,11 @@ pub(crate) async fn expiry_ms(db: &dyn Executor, hash: &[u8]) -> Result<Option<i
     db::sql("SELECT expires_ms FROM api_token WHERE hash = $1", [hash.into()]).fetch_value(db).await
 }
 
-/// Names the tokens that are about to expire or have just done so, with their last days.
+/// Names the tokens that are about to expire or have done so, with their last days. Only revoking them ends the alarm.
 pub(crate) async fn describe_expiring(db: &dyn Executor, clock: &Clock) -> Result<Option<String>, DbErr> {
     let now_ms = Clock::system().now_ms();
     let expiring = api_token::Entity::find()
-        .filter(api_token::Column::ExpiresMs.between(now_ms - WARNING_MS, now_ms + WARNING_MS))
+        .filter(api_token::Column::ExpiresMs.lte(now_ms + WARNING_MS))
         .order_by_asc(api_token::Column::ExpiresMs)
         .fetch_all(db)
         .await?;

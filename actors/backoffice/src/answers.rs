@@ -8,6 +8,7 @@ mod days;
 mod marks;
 mod parked;
 mod sales;
+mod salvaged;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,12 +18,13 @@ use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
 use link::requests::{
     self, BusinessDayRpc, ClaimMarkRpc, FindSaleRpc, LinkRequest, ListParkedRpc, PlainText, Question, RequestError,
-    RequestRefusal, RequestRouter, Responder, TakeParkedRpc, WireBody, decode_answer,
+    RequestRefusal, RequestRouter, Responder, SalvagedReceiptsRpc, TakeParkedRpc, WireBody, decode_answer,
 };
 use messages::codec::BodyError;
-use messages::v1::receipt::FoundReceipt;
+use messages::v1::receipt::{FoundReceipt, Receipt};
 use messages::v1::requests::{
-    AskBusinessDay, BusinessDay, ClaimMark, ListParked, MarkClaimed, ParkedList, RecallOutcome, SaleBy, TakeParked,
+    AskBusinessDay, AskSalvaged, BusinessDay, ClaimMark, ListParked, MarkClaimed, ParkedList, RecallOutcome, SaleBy,
+    TakeParked,
 };
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
@@ -141,6 +143,7 @@ impl TradeAnswers {
         router.route::<ListParkedRpc>(self.clone());
         router.route::<TakeParkedRpc>(self.clone());
         router.route::<ClaimMarkRpc>(self.clone());
+        router.route::<SalvagedReceiptsRpc>(self.clone());
         router.route::<BusinessDayRpc>(self);
         router
     }
@@ -179,5 +182,12 @@ impl Responder<ClaimMarkRpc> for TradeAnswers {
 impl Responder<BusinessDayRpc> for TradeAnswers {
     async fn respond(&self, from: &Peer, params: AskBusinessDay) -> Result<BusinessDay, RequestRefusal> {
         Ok(self.business_day(&Requester::of(from)?, params).await?)
+    }
+}
+
+impl Responder<SalvagedReceiptsRpc> for TradeAnswers {
+    async fn respond(&self, from: &Peer, params: AskSalvaged) -> Result<Vec<Receipt>, RequestRefusal> {
+        let till = from.till().ok_or_else(|| AnswerError::UnknownRequester(from.name.clone()))?;
+        Ok(self.salvaged(&till, params).await?)
     }
 }

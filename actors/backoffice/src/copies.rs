@@ -8,6 +8,7 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use link::gaps::{DocumentCopy, StoredDocuments, StoredExtent, StoredPosition};
 use messages::v1::document::{Document, ReceiptCancelled, ReceiptParked};
+use messages::v1::receipt::Receipt;
 use migrations::trade::{parked_receipt, till_state};
 use sea_orm::{DbErr, EntityTrait, Value};
 use trade::feed::{self, FeedPage};
@@ -178,4 +179,13 @@ impl TillLedger<'_> {
 
 fn narrow<From: TryInto<To>, To>(number: From) -> Result<To, DbErr> {
     number.try_into().map_err(|_| DbErr::Type("the number of a shift or a receipt is out of range".to_owned()))
+}
+
+/// Marks a receipt that has come from another disk, so that its till and the store's accounts learn of it.
+pub async fn note_salvaged(db: &dyn Executor, receipt: &Receipt) -> Result<(), DbErr> {
+    let insert = "INSERT INTO salvaged_receipt (number, store, till, sequence) \
+                  SELECT COALESCE(MAX(number), 0) + 1, $1, $2, $3 FROM salvaged_receipt";
+    let values =
+        [receipt.store.as_str().into(), i64::from(receipt.till.0).into(), receipt.sequence.cast_signed().into()];
+    db::sql(insert, values).execute(db).await.map(drop)
 }

@@ -120,7 +120,10 @@ impl ScreenTexts {
     }
 
     fn refusal_by_code(&self, refusal: &UnreadError) -> Option<String> {
-        let ErrorDetails { amount, number, reason, name } = &refusal.facts;
+        let ErrorDetails { amount, number, reason, name, is_card_expired } = &refusal.facts;
+        if *is_card_expired {
+            return Some(self.tr("refusal-gift-card-expired"));
+        }
         if let Some(Reason { kind: ReasonKind::Declined, detail, .. }) = reason {
             // The bank's own words help only if the cashier can read them.
             let readable = !detail.is_empty() && detail.is_ascii() == (self.language() == Language::En);

@@ -25,6 +25,7 @@ pub mod rights;
 pub mod root_client;
 pub mod root_side;
 pub mod rules;
+pub mod settlement_feed;
 pub mod statement;
 pub mod store;
 pub mod store_side;

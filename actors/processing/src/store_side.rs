@@ -1,10 +1,7 @@
-//! The store's shell: answers its tills, syncs with the root, and settles closed receipts.
+//! The store's shell: answers its tills, and syncs with the root.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
-use db::database::Database;
-use domain::numbers::NumberSet;
 use link::apply::Peer;
 use link::requests::{
     AuthoriseRpc, IdentifyRpc, ReleaseRpc, RequestRefusal, RequestRouter, Responder, TillOperationsRpc,
@@ -16,12 +13,10 @@ use messages::v1::accounts::{
 use messages::v1::receipt::Receipt;
 use runtime::actor::{Actor, Scope};
 use runtime::spec::StartError;
-use sea_orm::DbErr;
 use tokio::sync::watch;
 use tokio::time::Instant;
-use trade::feed::{self, FeedPage, TillHead};
 
-use crate::ledger_writer::{LedgerHandle, LedgerUnavailable};
+use crate::ledger_writer::LedgerUnavailable;
 use crate::machine::InputTime;
 use crate::machine::subordinate::till::operation;
 use crate::machine::subordinate::{Subordinate, SyncStatus};
@@ -39,8 +34,6 @@ const GRANT_RETRY_DELAY: Duration = Duration::from_millis(100);
 const READY_POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// The interval for expiring holds, returning unused rights and polling the root.
 const TICK: Duration = Duration::from_secs(1);
-/// Receipts per batch.
-const FEED_BATCH_SIZE: usize = 64;
 /// The pause after a failed exchange with the root.
 const RETRY_DELAY: Duration = Duration::from_millis(500);
 
@@ -112,7 +105,7 @@ fn transfer_ids(operation: uuid::Uuid) -> [TransferId; 2] {
     [operation.line(1), operation.line(2)]
 }
 
-fn ids_of_settled(settled: &ReceiptSettlement) -> Vec<TransferId> {
+pub(crate) fn ids_of_settled(settled: &ReceiptSettlement) -> Vec<TransferId> {
     settled.operations.iter().flat_map(|entry| transfer_ids(entry.operation)).collect()
 }
 
@@ -340,109 +333,6 @@ async fn listen(root_client: RootClient) {
         if !is_answered {
             tokio::time::sleep(RETRY_DELAY).await;
         }
-    }
-}
-
-/// Settles the account operations of this store's closed receipts, in order.
-#[derive(Clone)]
-pub struct SettlementFeed {
-    store: String,
-    database: Database,
-    handle: LedgerHandle<Subordinate>,
-    fed: watch::Sender<BTreeMap<u32, i64>>,
-    committed: link::notifier::Notifier,
-}
-
-impl SettlementFeed {
-    /// `committed` rings when documents of tills were applied.
-    pub fn new(
-        store: String,
-        database: Database,
-        handle: LedgerHandle<Subordinate>,
-        committed: link::notifier::Notifier,
-    ) -> SettlementFeed {
-        SettlementFeed { store, database, handle, fed: watch::Sender::default(), committed }
-    }
-}
-
-impl Actor for SettlementFeed {
-    type State = BTreeMap<u32, i64>;
-
-    async fn started(&mut self, scope: &Scope<SettlementFeed>) -> Result<(), StartError> {
-        let feed = self.clone();
-        let mut listener = self.committed.listen();
-        scope.spawn(async move {
-            loop {
-                match feed.settle_next_batches().await {
-                    Ok(true) => continue,
-                    Ok(false) => {}
-                    Err(error) => tracing::warn!(%error, "account operations of receipts could not be processed"),
-                }
-                tokio::time::timeout(link::notifier::POLL_INTERVAL, listener.notified()).await.ok();
-            }
-        });
-        Ok(())
-    }
-
-    fn observe(&self) -> BTreeMap<u32, i64> {
-        self.fed.borrow().clone()
-    }
-}
-
-#[derive(Debug, thiserror::Error)]
-enum FeedError {
-    #[error(transparent)]
-    Database(#[from] DbErr),
-    #[error(transparent)]
-    Ledger(#[from] LedgerUnavailable),
-    #[error("receipt {0} cannot be read: {1}")]
-    Body(uuid::Uuid, messages::codec::BodyError),
-}
-
-impl SettlementFeed {
-    /// Returns true if there may be more.
-    async fn settle_next_batches(&self) -> Result<bool, FeedError> {
-        if !self.handle.ask(Vec::new(), |store, _| store.is_enrolled()).await? {
-            return Ok(false);
-        }
-        let mut more = false;
-        for head in feed::heads(&self.database.reader, Some(&self.store)).await? {
-            if head.is_linked {
-                more |= self.settle_batch(&head).await?;
-            }
-        }
-        Ok(more)
-    }
-
-    async fn settle_batch(&self, head: &TillHead) -> Result<bool, FeedError> {
-        let till = head.address.till.0;
-        let from = self.handle.ask(Vec::new(), move |store, _| store.fed(till)).await?;
-        let taken = NumberSet::below(from + 1);
-        let page = FeedPage { till: &head.address, taken: &taken, last: head.last_sequence, limit: FEED_BATCH_SIZE };
-        let rows = feed::receipts(&self.database.reader, page).await?;
-        let Some(last) = rows.last().map(|row| row.sequence) else { return Ok(false) };
-        let full = rows.len() == FEED_BATCH_SIZE;
-
-        let mut settled = Vec::new();
-        for row in rows.into_iter().filter(|row| row.kind.is_closed()) {
-            let receipt = row.decode().map_err(|error| FeedError::Body(row.uid, error))?;
-            if !receipt.accounts.is_empty() {
-                settled.push(settled_of(receipt));
-            }
-        }
-
-        let ids = settled.iter().flat_map(ids_of_settled).collect();
-        let job = self.handle.ask(ids, move |store, now| {
-            for settlement in &settled {
-                store.settle(till, settlement, now);
-            }
-            store.set_fed(till, last, !settled.is_empty());
-        });
-        job.await?;
-        self.fed.send_modify(|fed| {
-            fed.insert(till, last);
-        });
-        Ok(full)
     }
 }
 

@@ -11,7 +11,8 @@ use runtime::spec::{ChildSpec, Strategy};
 use crate::ledger_writer::{LedgerFactory, LedgerWriter};
 use crate::machine::subordinate::{Subordinate, SubordinatePolicy};
 use crate::root_client::RootClient;
-use crate::store_side::{RootSync, SettlementFeed, account_router};
+use crate::settlement_feed::SettlementFeed;
+use crate::store_side::{RootSync, account_router};
 
 const RETIRED_TILLS_INTERVAL: Duration = Duration::from_secs(2);
 

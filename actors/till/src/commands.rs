@@ -41,6 +41,9 @@ impl Till {
         };
 
         self.may_begin(&command)?;
+        if matches!(command, TillCommand::ReportX | TillCommand::Count { .. } | TillCommand::CloseShift { .. }) {
+            Box::pin(self.till_state.take_salvaged()).await;
+        }
         self.accounts.release_interrupted(&mut self.till_state).await?;
         if self.till_state.receipt().is_none() && begins_business(&command) {
             self.till_state.require_current_operator().await?;

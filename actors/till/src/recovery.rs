@@ -17,7 +17,7 @@ use domain::shift::{Shift, ShiftContribution};
 use futures_util::future::BoxFuture;
 use futures_util::{FutureExt, TryFutureExt};
 use link::document::ReceivedDocument;
-use link::recovery::RestoreDocuments;
+use link::recovery::{RecoveryError, RestoreDocuments};
 use messages::v1::document::{AuditKind, AuditNoted, Document, ShiftOpened};
 use messages::v1::receipt as v1;
 use messages::v1::till::TillError;
@@ -36,9 +36,6 @@ const CHECKED_DOCUMENTS_MAX: u32 = 20_000;
 const COMPARISON_TIMEOUT: Duration = Duration::from_secs(4);
 /// No document is dated so long before an earlier one, because a clock that is further behind counts as lost.
 const CLOCK_BEHIND_MAX_MS: i64 = 30 * 86_400_000;
-/// Two series of receipts cannot be merged: each number is on a customer's paper.
-pub const NUMBERS_USED_TWICE: &str = "receipt numbers were used twice, by this till and by a copy of it: \
-    move its data folder aside, join with a new code, and give that folder to `store-node salvage` at its server";
 
 /// What the fiscal device recorded after the last restored document.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -167,17 +164,17 @@ impl RestoreDocuments for TillRestore {
         &'a self,
         transaction: &'a DatabaseTransaction,
         documents: &'a [ReceivedDocument],
-    ) -> BoxFuture<'a, Result<(), DbErr>> {
+    ) -> BoxFuture<'a, Result<(), RecoveryError>> {
         let explained = |error: DbErr| match error.sql_err() {
-            Some(SqlErr::UniqueConstraintViolation(_)) => DbErr::Custom(format!("{NUMBERS_USED_TWICE} ({error})")),
-            _ => error,
+            Some(SqlErr::UniqueConstraintViolation(_)) => RecoveryError::Forked,
+            _ => RecoveryError::Database(error),
         };
         restore_documents(transaction, documents).map_err(explained).boxed()
     }
 }
 
 /// Adds a receipt to its shift's totals, unless the opening of that shift is no longer kept.
-fn add_to_shift(status: &mut TillStatus, receipt: &v1::Receipt) -> Result<(), DbErr> {
+pub(crate) fn add_to_shift(status: &mut TillStatus, receipt: &v1::Receipt) -> Result<(), DbErr> {
     let Some(shift) = status.shift.as_mut().filter(|shift| shift.number == receipt.shift) else { return Ok(()) };
     shift
         .count(&shift_contribution(receipt))

@@ -45,6 +45,7 @@ impl Till {
                 if self.till_state.shift()?.number != shift {
                     return Ok(());
                 }
+                Box::pin(self.till_state.take_salvaged()).await;
                 let open_checks = self.participants.open_checks().await;
                 close_remotely(&mut self.till_state, &mut self.devices, by, open_checks).await.map(drop)
             }

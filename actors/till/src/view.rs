@@ -62,7 +62,6 @@ impl Till {
             operator: status.operator.as_ref().map(|operator| operator.name.clone()),
             shift: status.shift.as_ref().map(|shift| shift.number),
             shift_expired: self.devices.is_shift_expired(till_state),
-            is_clock_in_doubt: till_state.clock.is_in_doubt(),
             shift_overdue: till_state.is_shift_overdue() || self.devices.is_shift_expired(till_state),
             sequence: receipt.map_or(status.next_sequence, |receipt| receipt.opening().sequence),
             mode: till_state.mode(),
@@ -80,6 +79,8 @@ impl Till {
             place: place(till_state),
             // Filled in by the node that shows the view, which knows the state of the connection.
             server: nothing_known,
+            awaits_server: false,
+            is_clock_in_doubt: false,
             unsent: 0,
             oldest_unsent: None,
             licence: None,

@@ -5,14 +5,13 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
-use backoffice::copies::LedgerCopies;
+use backoffice::copies::{LedgerCopies, note_salvaged};
 use backoffice::ledger::TradeLedger;
 use db::Executor;
 use db::database::{Database, Location};
 use domain::ids::{StoreId, TillAddress, TillId};
 use link::apply::{self, Apply, ApplyOutcome};
 use link::gaps::{DocumentCopy, StoredDocuments};
-use messages::v1::accounts::AccountOperation;
 use messages::v1::document::Document;
 use messages::v1::receipt::Receipt;
 use migrations::{ServerMigrator, TillMigrator};
@@ -27,8 +26,6 @@ use crate::settings::StoreSettings;
 
 /// A source is migrated in this copy. Backups skip a folder with such a name.
 const SCRATCH_FOLDER: &str = "salvage.new";
-const Z_REPORT_WARNING: &str = "these count in the sales reports. A Z report that the till prints from now on leaves \
-                                them out, so its drawer may be over by their cash";
 
 struct SourceFile {
     path: PathBuf,
@@ -53,19 +50,21 @@ pub async fn take_from(settings: &StoreSettings, folder: &Path) -> anyhow::Resul
     ensure!(folder.is_dir(), "there is no folder {}", folder.display());
     let sources =
         Vec::from_iter([folder.to_owned(), folder.join("data")].iter().flat_map(|data| sources_in(data, store)));
-    ensure!(!sources.is_empty(), "{} has no folder {store}: name the one above that", folder.display());
+    ensure!(
+        !sources.is_empty(),
+        "{} has no data of the store {store}: name the other computer's data folder, or a backup that `backup` has written",
+        folder.display()
+    );
     let location = settings.server_location()?;
     let database = server_database::open_for_command(&location, &nodes::store_folder(&settings.data, store)).await?;
 
     let scratch = settings.data.join(SCRATCH_FOLDER);
     let mut report = Vec::new();
-    let mut has_taken = false;
     for source in sources {
         fs::remove_dir_all(&scratch).ok();
         fs::create_dir_all(&scratch)?;
         match take_file(&database, store, &source, &scratch.join("source.sqlite")).await {
             Ok(SalvageTally { taken, left_out, .. }) => {
-                has_taken |= !taken.is_empty();
                 report.push(format!("{}: {} new receipts", source.path.display(), taken.len()));
                 report.extend(taken.into_iter().chain(left_out));
             }
@@ -74,7 +73,6 @@ pub async fn take_from(settings: &StoreSettings, folder: &Path) -> anyhow::Resul
     }
     fs::remove_dir_all(&scratch)?;
     database.close().await?;
-    report.extend(has_taken.then(|| Z_REPORT_WARNING.to_owned()));
     Ok(report.join("\n") + "\n")
 }
 
@@ -163,6 +161,9 @@ async fn take_copy(
     let outcome = TradeLedger::new(false).apply(transaction, &[(&received).into()]).await?.remove(0);
     if outcome == ApplyOutcome::Applied {
         link::outbox::relay(transaction, &[&received]).await?;
+        if let Document::ReceiptClosed(receipt) = &copy.document {
+            note_salvaged(transaction, receipt).await?;
+        }
     }
     Ok(outcome)
 }
@@ -199,7 +200,5 @@ async fn renumber(
 
 fn describe(receipt: &Receipt, remark: &str) -> String {
     let Receipt { store, till, sequence, business_day, total, .. } = receipt;
-    let check = |moved: &AccountOperation| format!("; check {} for {}", moved.number, moved.amount);
-    let accounts = String::from_iter(receipt.accounts.iter().map(check));
-    format!("  {store}/{till}-{sequence} of {business_day}, {total}{accounts}{remark}")
+    format!("  {store}/{till}-{sequence} of {business_day}, {total}{remark}")
 }

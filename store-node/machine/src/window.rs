@@ -63,6 +63,8 @@ pub struct TerminalWindow {
     pub licence: Option<LeaseClient>,
     /// None until the line has reported its state.
     pub line: Option<UplinkStatus>,
+    /// It says whether the till's data has been compared with its store's.
+    pub(crate) compared: watch::Receiver<bool>,
     /// The till reads it, and only a new connection takes it back.
     pub(crate) is_turned_out: Arc<AtomicBool>,
 }
@@ -104,6 +106,7 @@ impl TerminalWindow {
             shift_expired: false,
             shift_overdue: false,
             is_clock_in_doubt: false,
+            awaits_server: false,
             sequence: 1,
             mode: TillMode::SignedOff,
             kind: ReceiptKind::Sale,
@@ -155,8 +158,8 @@ impl TerminalWindow {
         };
         view.is_clock_in_doubt = self.clock.is_in_doubt();
         if let Some(line) = &self.line {
-            let is_copy = line.last_error.as_ref().is_some_and(|error| error.contains(till::NUMBERS_USED_TWICE));
-            let kind = if line.is_turned_out() || is_copy { ReasonKind::Declined } else { ReasonKind::Other };
+            view.awaits_server = !line.connected && !*self.compared.borrow();
+            let kind = if line.is_turned_out { ReasonKind::Declined } else { ReasonKind::Other };
             view.server = StatusLight {
                 works: line.connected,
                 since: line.since_ms.map(|at_ms| self.clock.local(at_ms)),
@@ -227,7 +230,7 @@ impl Handle<Seen> for TerminalWindow {
 impl Handle<Line> for TerminalWindow {
     async fn handle(&mut self, Line(line): Line, _: &Scope<TerminalWindow>) {
         if let Some(line) = line {
-            if line.connected || line.is_turned_out() {
+            if line.connected || line.is_turned_out {
                 self.is_turned_out.store(!line.connected, Ordering::Relaxed);
             }
             self.line = Some(line);

@@ -107,6 +107,7 @@ store-close = Close this store
 store-close-note = Its tills open no more shifts. Its link is refused once open shifts have ended and their receipts are here. It stays in reports, and you can reopen it.
 store-reopen = Reopen this store
 store-is-closed = This store is closed. Its tills open no shifts once they have heard of it.
+store-is-revoked = The server of this store is revoked. A computer can take its place with a new code.
 runs-store = Shop
 runs-service = Restaurant or café
 runs-show = Venue with tickets

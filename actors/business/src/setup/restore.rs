@@ -158,7 +158,9 @@ pub(super) async fn page(setup: Data<SetupState>, request: HttpRequest, LinkForm
         }
         RestoreProgress::Fetching(_) => (l10n.tr("restore-fetching"), None),
         RestoreProgress::Fetched(backup) => {
-            let time = l10n.time(backup.at_ms, &Clock::system());
+            // The shop's own zone is not known yet, and a new computer is often set to another.
+            let clock = Clock::system();
+            let time = format!("{} (UTC{})", l10n.time(backup.at_ms, &clock), clock.local(backup.at_ms).offset());
             (l10n.tr_with("restore-fetched", [("time", time.into())]), Some(backup.pages_address(&request)))
         }
     };

@@ -7,6 +7,7 @@ use domain::validation::ValidationError;
 use domain::validation_error;
 use domain::zone::Zone;
 use link::gate::nodes::NodeTable;
+use link::revocations::has_only_revoked_keys;
 use messages::v1::business::StoreRecord;
 use serde::Deserialize;
 use web::body::FormBody;
@@ -50,6 +51,7 @@ struct StorePage<'a> {
     taxes_address: String,
     /// Whether its server is another machine than the head office.
     is_remote: bool,
+    is_revoked: bool,
     has_joined: bool,
 }
 
@@ -159,6 +161,11 @@ async fn render<R>(page: &Page<R, StoresState>, store: &StoreRecord, draft: Form
     if store.is_closed {
         notes.push(l10n.tr("store-is-closed"));
     }
+    let is_revoked =
+        has_only_revoked_keys(&page.database.reader, store.code.as_str()).await.map_err(HttpError::internal)?;
+    if is_revoked {
+        notes.push(l10n.tr("store-is-revoked"));
+    }
     notes.extend(board.old_server_warning(&store.code));
     if unsent > 0 {
         notes.push(l10n.tr_with("machine-unsent", [("count", unsent.into())]));
@@ -185,6 +192,7 @@ async fn render<R>(page: &Page<R, StoresState>, store: &StoreRecord, draft: Form
         add_till: (page.may(OperateTills) && !store.is_closed).then(|| store_address(ADD_TILL, &store.code)),
         taxes_address: store_address(taxes::PATH, &store.code),
         is_remote: !setup.is_some_and(|setup| setup.is_local),
+        is_revoked,
         has_joined: machine.is_some(),
     };
     draft.render(page, &store.name, None, &body)

@@ -651,14 +651,8 @@ refusal-card-not-checked = the card cannot be checked without the head office
 refusal-card-blocked = the card is blocked
 refusal-account-closed = the account is closed
 refusal-no-such-wallet = there is no such account on this card
-refusal-not-enough = { $number ->
-    [0] the balance is only { $amount }
-   *[other] { refusal-gift-card-expired }
-}
-refusal-not-enough-here = { $number ->
-    [0] only { $amount } can be used while offline
-   *[other] { refusal-gift-card-expired }
-}
+refusal-not-enough = the balance is only { $amount }
+refusal-not-enough-here = only { $amount } can be used while offline
 refusal-operation-differs = the amount has changed: start the payment again
 refusal-operation-refused = this payment was already declined
 refusal-operation-ended = this payment was undone or timed out: start again

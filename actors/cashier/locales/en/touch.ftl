@@ -36,6 +36,7 @@ tap-more = More
 tap-self-service = Back to self-checkout
 tap-online = Online
 tap-no-server = No server: keep selling
+tap-awaits-server = Waiting for the server
 tap-unsettled = A card payment is parked
 tap-overdue = Close the shift: it is over 24 hours old
 tap-training = Training: nothing of this is real

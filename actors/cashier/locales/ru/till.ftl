@@ -661,14 +661,8 @@ refusal-card-not-checked = без связи с офисом карту не п�
 refusal-card-blocked = карта заблокирована
 refusal-account-closed = счёт закрыт
 refusal-no-such-wallet = на карте нет такого счёта
-refusal-not-enough = { $number ->
-    [0] на счёте не хватает: есть { $amount }
-   *[other] { refusal-gift-card-expired }
-}
-refusal-not-enough-here = { $number ->
-    [0] без связи можно списать только { $amount }
-   *[other] { refusal-gift-card-expired }
-}
+refusal-not-enough = на счёте не хватает: есть { $amount }
+refusal-not-enough-here = без связи можно списать только { $amount }
 refusal-operation-differs = сумма изменилась: начните оплату заново
 refusal-operation-refused = эта оплата уже отклонена
 refusal-operation-ended = оплата отменена или просрочена: начните заново

@@ -36,6 +36,7 @@ tap-more = Ещё
 tap-self-service = К самообслуживанию
 tap-online = На связи
 tap-no-server = Нет сервера: продавайте
+tap-awaits-server = Ожидание сервера
 tap-unsettled = Отложена оплата картой
 tap-overdue = Закройте смену: ей больше 24 часов
 tap-training = Обучение: всё это не по-настоящему

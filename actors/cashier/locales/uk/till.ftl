@@ -663,14 +663,8 @@ refusal-card-not-checked = без зв’язку з офісом картку �
 refusal-card-blocked = картку заблоковано
 refusal-account-closed = рахунок закрито
 refusal-no-such-wallet = на картці немає такого рахунку
-refusal-not-enough = { $number ->
-    [0] на рахунку не вистачає: є { $amount }
-   *[other] { refusal-gift-card-expired }
-}
-refusal-not-enough-here = { $number ->
-    [0] без зв'язку можна списати лише { $amount }
-   *[other] { refusal-gift-card-expired }
-}
+refusal-not-enough = на рахунку не вистачає: є { $amount }
+refusal-not-enough-here = без зв'язку можна списати лише { $amount }
 refusal-operation-differs = сума змінилася: почніть оплату знову
 refusal-operation-refused = цю оплату вже відхилено
 refusal-operation-ended = оплату скасовано або прострочено: почніть знову

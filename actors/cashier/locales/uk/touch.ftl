@@ -36,6 +36,7 @@ tap-more = Ще
 tap-self-service = До самообслуговування
 tap-online = На зв’язку
 tap-no-server = Немає сервера: продавайте
+tap-awaits-server = Очікування сервера
 tap-unsettled = Відкладено оплату карткою
 tap-overdue = Закрийте зміну: їй понад 24 години
 tap-training = Навчання: усе це не насправді

@@ -72,6 +72,7 @@ pub(crate) fn empty() -> TillView {
         shift_expired: false,
         shift_overdue: false,
         is_clock_in_doubt: false,
+        awaits_server: false,
         sequence: 42_917,
         mode: TillMode::Selling,
         kind: ReceiptKind::Sale,

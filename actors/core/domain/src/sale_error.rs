@@ -409,6 +409,9 @@ pub struct ErrorDetails {
     pub reason: Option<Reason>,
     /// It belongs to a person or an item.
     pub name: Option<String>,
+    /// A balance is too low because the gift card has expired.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_card_expired: bool,
 }
 
 impl SaleError {
@@ -448,7 +451,7 @@ impl SaleError {
             | SaleError::MoreThanOrdered(of) => name = Some(of.clone()),
             _ => {}
         }
-        ErrorDetails { amount, number, reason, name }
+        ErrorDetails { amount, number, reason, name, is_card_expired: false }
     }
 
     /// The name of the rule: never changes, whatever the sentence says.

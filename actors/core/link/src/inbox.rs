@@ -32,7 +32,7 @@ use crate::archive;
 use crate::chain::{ChainPosition, signed};
 use crate::document::{DOCUMENTS, NumberedDocument, ReceivedDocument};
 use crate::incoming::IncomingDocument;
-use crate::recovery::RestoreDocuments;
+use crate::recovery::{RecoveryError, RestoreDocuments};
 use crate::session::LinkIncident;
 use group::{PeerBatch, take_group};
 use origins::OriginHeads;
@@ -208,7 +208,7 @@ impl RestoreDocuments for ApplyAgain {
         &'a self,
         transaction: &'a DatabaseTransaction,
         documents: &'a [ReceivedDocument],
-    ) -> BoxFuture<'a, Result<(), DbErr>> {
+    ) -> BoxFuture<'a, Result<(), RecoveryError>> {
         self.apply_again(transaction, documents).boxed()
     }
 }
@@ -218,14 +218,17 @@ impl ApplyAgain {
         &self,
         transaction: &DatabaseTransaction,
         documents: &[ReceivedDocument],
-    ) -> Result<(), DbErr> {
+    ) -> Result<(), RecoveryError> {
         if documents.is_empty() {
             return Ok(());
         }
         let documents: Vec<IncomingDocument> = documents.iter().map(IncomingDocument::from).collect();
         let mut heads = OriginHeads::lock(transaction, &documents).await?;
         let followed = heads.follow(&self.me, &documents);
-        let is_known = followed.map_err(|incident| DbErr::Custom(incident.to_string()))?;
+        let is_known = followed.map_err(|incident| match incident {
+            LinkIncident::Fork { .. } => RecoveryError::Forked,
+            other => DbErr::Custom(other.to_string()).into(),
+        })?;
         let lost = documents.iter().zip(is_known).filter_map(|(document, is_known)| (!is_known).then_some(document));
         let lost: Vec<&IncomingDocument> = lost.collect();
 
@@ -238,7 +241,7 @@ impl ApplyAgain {
                     Some(ApplyOutcome::Applied | ApplyOutcome::Duplicate) => continue,
                     Some(ApplyOutcome::Park { reason }) => reason,
                     Some(ApplyOutcome::Unsupported) => parked::unsupported_reason(document),
-                    None => return Err(DbErr::Custom("no outcome came for a document".to_owned())),
+                    None => return Err(DbErr::Custom("no outcome came for a document".to_owned()).into()),
                 }
             };
             blocked_tills.insert(key_of(document));
@@ -248,7 +251,7 @@ impl ApplyAgain {
         record_as_received(transaction, &lost).await?;
         let mut writes = Writes::new(transaction);
         heads.write(&mut writes).await?;
-        writes.flush().await
+        Ok(writes.flush().await?)
     }
 }
 

@@ -24,6 +24,19 @@ use crate::{archive, identity, outbox};
 /// How long the node above has to send the next batch of what was lost.
 pub(crate) const BACKFILL_TIMEOUT: Duration = Duration::from_secs(30);
 
+/// Says why documents could not be put back into this database.
+#[derive(Debug, thiserror::Error)]
+pub enum RecoveryError {
+    #[error("the database of this node failed: {0}")]
+    Database(#[from] DbErr),
+    /// Two series of receipts cannot be merged, because each number is on a customer's paper.
+    #[error(
+        "this machine and another one have both sold as the same till. Give a new code to the other one, or to this one \
+         in an empty folder; then take the receipts of this data folder with `store-node salvage` at the store's server"
+    )]
+    Forked,
+}
+
 /// Recovers what this node had sent up and lost.
 pub trait RestoreDocuments: Send + Sync + 'static {
     /// `documents` are those that are missing in this database, in the order of the link; none at all if it was
@@ -33,20 +46,20 @@ pub trait RestoreDocuments: Send + Sync + 'static {
         &'a self,
         transaction: &'a DatabaseTransaction,
         documents: &'a [ReceivedDocument],
-    ) -> BoxFuture<'a, Result<(), DbErr>>;
+    ) -> BoxFuture<'a, Result<(), RecoveryError>>;
 }
 
 /// Mark a new or restored database as compared when there is nothing to recover.
 pub(crate) async fn finish_without_recovery(
     database: &Database,
     restore: Option<&dyn RestoreDocuments>,
-) -> Result<(), DbErr> {
+) -> Result<(), RecoveryError> {
     let transaction = database.begin().await?;
     if let Some(restore) = restore {
         restore.restore(&transaction, &[]).await?;
     }
     identity::mark_compared(&transaction).await?;
-    transaction.commit().await
+    Ok(transaction.commit().await?)
 }
 
 /// End an interrupted recovery where it stopped. The node above may have been restored since, so the rest is left to
@@ -101,7 +114,7 @@ impl RecoveryProgress {
         restore: &dyn RestoreDocuments,
         batch: &[NumberedDocument],
         last: ChainPosition,
-    ) -> Result<(), DbErr> {
+    ) -> Result<(), RecoveryError> {
         let transaction = database.begin().await?;
         let present_ids = outbox::remove_delivered(&transaction, batch).await?;
         let lost =

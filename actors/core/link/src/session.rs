@@ -42,7 +42,8 @@ impl Default for SendWindow {
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize, thiserror::Error)]
 pub enum LinkIncident {
     #[error(
-        "fork: document {sequence} of {whose} has chain {:08x}, expected {:08x}: its history was written twice",
+        "fork: document {sequence} of {whose} has chain {:08x}, expected {:08x}: its history was written twice. \
+         If two machines have sold under this name, keep one, and take the other's receipts with `store-node salvage`",
         hash_prefix(.theirs),
         hash_prefix(.ours)
     )]

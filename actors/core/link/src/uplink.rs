@@ -419,7 +419,7 @@ impl Dialler {
         if status.last_error.as_deref() != Some(end.sentence.as_str()) {
             tracing::warn!(to = status.to, reason = end.sentence, "no connection to the node above");
         }
-        status.disconnected(end.sentence.clone());
+        status.disconnected(&end);
         end
     }
 }

@@ -16,6 +16,7 @@ mod columns;
 pub mod feed;
 pub mod receipts;
 pub mod sales;
+pub mod salvaged;
 pub mod search;
 pub mod shifts;
 pub mod stores;

@@ -45,8 +45,7 @@ pub(crate) async fn check_loads(till_state: &TillState, receipt: &OpenReceipt) -
     Ok(())
 }
 
-/// Says so if a card is empty because it has expired. The code stays, because scripts expect it; the refusal's number
-/// counts the days since the card's last one.
+/// Says so if a card is empty because it has expired. The code stays, because scripts expect it.
 pub(super) async fn with_expiry(till_state: &TillState, number: &str, mut refusal: TillError) -> TillError {
     if let TillError::Refused { text, facts, .. } = &mut refusal
         && facts.amount == Some(Money::ZERO)
@@ -56,7 +55,7 @@ pub(super) async fn with_expiry(till_state: &TillState, number: &str, mut refusa
         && last_day < today
     {
         *text = format!("this gift card has expired: its last day was {last_day}");
-        facts.number = Some((today - last_day).num_days());
+        facts.is_card_expired = true;
     }
     refusal
 }

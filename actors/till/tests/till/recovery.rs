@@ -2,7 +2,7 @@
 
 use domain::ids::ReceiptId;
 use link::document::{Origin, ReceivedDocument};
-use link::recovery::RestoreDocuments;
+use link::recovery::{RecoveryError, RestoreDocuments};
 use messages::v1::document::Document;
 use messages::v1::receipt::Receipt;
 use till::TillRestore;
@@ -24,10 +24,10 @@ fn a_receipt_of_a_copy_comes_back_unless_its_number_was_used_here() {
             let received = ReceivedDocument { id: Uuid::now_v7(), type_id, schema: 1, origin, created_ms: 0, body };
             let transaction = counter.database.begin().await.unwrap();
             TillRestore.restore(&transaction, &[received]).await?;
-            transaction.commit().await
+            Ok::<(), RecoveryError>(transaction.commit().await?)
         };
-        let refusal = restore(own.sequence).await.unwrap_err().to_string();
-        assert!(refusal.contains("receipt numbers were used twice"), "{refusal}");
+        let refusal = restore(own.sequence).await.unwrap_err();
+        assert!(matches!(refusal, RecoveryError::Forked), "{refusal}");
         restore(own.sequence + 1).await.unwrap();
         assert_eq!(counter.receipts().await.len(), 2);
     });

@@ -113,7 +113,7 @@ async fn start_tree(
     let line = uplink.reference::<link::uplink::Status>();
     tree.child(PeriodicTask::spec("hq/admission", ADMISSION_INTERVAL, ADMISSION_INTERVAL, async move || {
         let status = line.ask(link::uplink::Status).await;
-        status.map(|status| concerns.set(Concern::ServerRevoked, status.is_turned_out().then(String::new)))
+        status.map(|status| concerns.set(Concern::ServerRevoked, status.is_turned_out.then(String::new)))
     }));
 
     let upstream = Arc::new(uplink.reference::<Question>());

@@ -304,6 +304,7 @@ impl TillTree {
             clock: self.parts.clock.clone(),
             licence: line.licence.clone(),
             line: None,
+            compared: line.compared.clone(),
             is_turned_out: self.parts.settings.is_turned_out.clone(),
         };
         self.tree.child(ChildSpec::of("screen/window", "window", move || window.clone()));

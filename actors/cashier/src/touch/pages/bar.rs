@@ -99,6 +99,7 @@ fn lights(source: &PageSource<'_>, model: &ViewModel) -> Vec<HealthLight> {
     let mut lights = vec![match view.server.works {
         true => light("server", texts.tr("tap-online"), ""),
         false if crate::model::is_revoked(view) => light("server", texts.tr("tap-revoked"), "warn"),
+        false if view.awaits_server => light("server", texts.tr("tap-awaits-server"), "warn"),
         false => light("server", texts.tr("tap-no-server"), "warn"),
     }];
     if let Some(device) = model.lights.first() {

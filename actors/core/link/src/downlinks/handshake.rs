@@ -81,6 +81,17 @@ impl DownlinkError {
         }
     }
 
+    /// Says what an operator must look at. The peer may have found it, and nobody may be able to sign in there.
+    fn incident(&self) -> Option<String> {
+        match self {
+            DownlinkError::Incident(incident) => Some(incident.to_string()),
+            DownlinkError::Line(DisconnectReason::Bye { reason: ByeReason::Incident, sentence, .. }) => {
+                Some(sentence.clone())
+            }
+            _ => None,
+        }
+    }
+
     /// The entry for the refusal log, if this counts as a refusal.
     fn refusal(&self) -> Option<ConnectionRefusal> {
         let reason = match self {
@@ -130,7 +141,7 @@ pub(super) async fn run(context: DownlinkContext, sessions: Rc<RefCell<SessionTa
     let start = match start {
         Ok(start) => start,
         Err(error) => {
-            if let DownlinkError::Incident(incident) = &error {
+            if let Some(incident) = error.incident() {
                 record_incident(&sessions, &peer, &hello, from.clone(), incident);
             }
             return refuse(&context, &sessions, connection, &from, Some(&peer.name), &error).await;
@@ -253,20 +264,14 @@ pub(super) async fn is_alive_locally(sessions: &RefCell<SessionTable>, peer: &st
 }
 
 /// Record an incident in the peer's status, whether it is connected or not.
-fn record_incident(
-    sessions: &RefCell<SessionTable>,
-    peer: &Peer,
-    hello: &Hello,
-    from: String,
-    incident: &LinkIncident,
-) {
-    tracing::error!(peer = peer.name, from, incident = incident.name(), sentence = %incident, "the link is refused");
+fn record_incident(sessions: &RefCell<SessionTable>, peer: &Peer, hello: &Hello, from: String, incident: String) {
+    tracing::error!(peer = peer.name, from, sentence = incident, "the link is refused");
     let mut sessions = sessions.borrow_mut();
     let status = sessions.statuses.entry(peer.name.clone()).or_insert_with(|| {
         let session = 0;
         PeerStatus { connected: false, ..PeerStatus::new(peer, hello, from, session) }
     });
-    status.incident = Some(incident.to_string());
+    status.incident = Some(incident);
 }
 
 /// Register a session, cancelling any older session of the same node.

@@ -6,10 +6,10 @@ use messages::v1::accounts::{
 };
 use messages::v1::orders::{OrderInquiry, OrderInquiryAnswer};
 use messages::v1::promotions::ClaimUses;
-use messages::v1::receipt::FoundReceipt;
+use messages::v1::receipt::{FoundReceipt, Receipt};
 use messages::v1::requests::{
-    AskBusinessDay, BusinessDay, ClaimMark, ListParked, MailReceiptOutcome, MailReceiptRequest, MarkClaimed,
-    ParkedList, RecallOutcome, SaleBy, TakeParked,
+    AskBusinessDay, AskSalvaged, BusinessDay, ClaimMark, ListParked, MailReceiptOutcome, MailReceiptRequest,
+    MarkClaimed, ParkedList, RecallOutcome, SaleBy, TakeParked,
 };
 use messages::v1::stock::{AskStock, ItemStock};
 
@@ -167,4 +167,13 @@ impl LinkRequest for MailReceiptRpc {
     const ID: u32 = 32;
     type Params = MailReceiptRequest;
     type Response = MailReceiptOutcome;
+}
+
+/// A till asks for the sales and returns of its shift that its store has taken from another disk.
+pub enum SalvagedReceiptsRpc {}
+
+impl LinkRequest for SalvagedReceiptsRpc {
+    const ID: u32 = 51;
+    type Params = AskSalvaged;
+    type Response = Vec<Receipt>;
 }

@@ -21,8 +21,9 @@ use crate::frame::{Agreed, ByeReason, Data, DatasetHave, Frame, Hello, Reply, Re
 use crate::identity;
 use crate::notifier::POLL_INTERVAL;
 use crate::outbox::{self, OutboxPage};
-use crate::recovery;
+use crate::recovery::{self, RecoveryError};
 use crate::requests::{RequestError, SOFTWARE};
+use crate::revocations::TURNED_OUT;
 use crate::session::dataset_receiver::{DatasetPosition, DatasetReceiver, PartialChanges, RowsToCommit};
 use crate::session::dataset_repair::DatasetRepair;
 use crate::session::document_sender::DocumentSender;
@@ -46,6 +47,7 @@ pub(super) struct SessionEnd {
     pub(super) retry_after: Duration,
     /// How long the session lasted after the two nodes had agreed.
     pub(super) duration: Duration,
+    pub(super) is_turned_out: bool,
 }
 
 impl SessionEnd {
@@ -63,6 +65,8 @@ pub(super) enum UplinkError {
     Incident(#[from] LinkIncident),
     #[error("the database of this node failed: {0}")]
     Database(#[from] DbErr),
+    #[error(transparent)]
+    Recovery(#[from] RecoveryError),
     #[error("the node above did not answer Hello")]
     NoWelcome,
     #[error("the node above has more than this database remembers: it is an old copy, and comes again as another")]
@@ -96,9 +100,10 @@ pub(super) async fn run(
     };
 
     let sentence = error.to_string();
+    let is_forked = matches!(error, UplinkError::Recovery(RecoveryError::Forked));
     let reason = match error {
         UplinkError::Line(DisconnectReason::Bye { retry_after, sentence, .. }) => {
-            return SessionEnd { sentence, retry_after, duration };
+            return SessionEnd { is_turned_out: sentence.ends_with(TURNED_OUT), sentence, retry_after, duration };
         }
         UplinkError::Line(DisconnectReason::Closed | DisconnectReason::Dead(_))
         | UplinkError::NoWelcome
@@ -115,12 +120,13 @@ pub(super) async fn run(
         UplinkError::Line(DisconnectReason::BadFrame(_)) => Some(ByeReason::Protocol),
         UplinkError::Line(DisconnectReason::Slow) => Some(ByeReason::Slow),
         UplinkError::OldCopy => Some(ByeReason::Leaving),
-        UplinkError::Database(_) => Some(ByeReason::Database),
+        UplinkError::Recovery(RecoveryError::Forked) => Some(ByeReason::Incident),
+        UplinkError::Database(_) | UplinkError::Recovery(RecoveryError::Database(_)) => Some(ByeReason::Database),
     };
     if let Some(reason) = reason {
         connection.bye(reason, Duration::ZERO, sentence.clone()).await;
     }
-    SessionEnd { sentence, retry_after: Duration::ZERO, duration }
+    SessionEnd { sentence, retry_after: Duration::ZERO, duration, is_turned_out: is_forked }
 }
 
 /// Greets the node above, reconciles the two histories and subscribes to the datasets.

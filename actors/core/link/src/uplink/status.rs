@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use chrono::Utc;
 use serde::Serialize;
 
+use super::session::SessionEnd;
 use crate::outbox::{OutboxHeads, UnsentBacklog};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -21,6 +22,9 @@ pub struct UplinkStatus {
     pub sessions: u64,
     /// Why the last connection or attempt failed.
     pub last_error: Option<String>,
+    /// The last attempt has shown that this node is revoked or replaced, or that a copy of it has sold too.
+    #[serde(skip)]
+    pub is_turned_out: bool,
     /// The last wait before redialling.
     pub waits_ms: Option<u64>,
     pub sent: u64,
@@ -48,23 +52,20 @@ pub struct UplinkStatus {
 impl UplinkStatus {
     pub(super) fn connected(&mut self, peer: &str) {
         self.connected = true;
+        self.is_turned_out = false;
         self.peer = Some(peer.to_owned());
         self.sessions += 1;
         self.since_ms = Some(Utc::now().timestamp_millis());
     }
 
-    /// Whether the last attempt was refused because this node has been revoked or replaced.
-    pub fn is_turned_out(&self) -> bool {
-        !self.connected && self.last_error.as_ref().is_some_and(|error| error.ends_with(crate::revocations::TURNED_OUT))
-    }
-
-    pub(super) fn disconnected(&mut self, sentence: String) {
+    pub(super) fn disconnected(&mut self, end: &SessionEnd) {
         if self.connected || self.since_ms.is_none() {
             self.since_ms = Some(Utc::now().timestamp_millis());
         }
         self.connected = false;
         self.in_flight = 0;
-        self.last_error = Some(sentence);
+        self.last_error = Some(end.sentence.clone());
+        self.is_turned_out = end.is_turned_out;
     }
 
     pub(super) fn set_backlog(&mut self, heads: OutboxHeads, unsent: UnsentBacklog, parked: u64) {

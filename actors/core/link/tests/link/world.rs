@@ -25,7 +25,7 @@ use link::inbox::ApplyAgain;
 use link::incoming::IncomingDocument;
 use link::notifier::Notifier;
 use link::outbox;
-use link::recovery::RestoreDocuments;
+use link::recovery::{RecoveryError, RestoreDocuments};
 use link::requests::RequestHandler;
 use link::transport::memory::MemoryHub;
 use link::transport::{Acceptor, Dial, websocket};
@@ -335,7 +335,7 @@ impl RestoreDocuments for Back {
         &'a self,
         _: &'a DatabaseTransaction,
         documents: &'a [ReceivedDocument],
-    ) -> BoxFuture<'a, Result<(), DbErr>> {
+    ) -> BoxFuture<'a, Result<(), RecoveryError>> {
         self.0.lock().unwrap().extend(documents.iter().map(|document| document.origin.sequence));
         std::future::ready(Ok(())).boxed()
     }

@@ -24,7 +24,7 @@ use link::inbox::ApplyAgain;
 use link::incoming::IncomingDocument;
 use link::notifier::Notifier;
 use link::outbox;
-use link::recovery::RestoreDocuments;
+use link::recovery::{RecoveryError, RestoreDocuments};
 use link::session::SendWindow;
 use link::transport::Dial;
 use link::uplink::{Uplink, UplinkSettings};
@@ -145,7 +145,7 @@ impl RestoreDocuments for Memory {
         &'a self,
         transaction: &'a DatabaseTransaction,
         documents: &'a [ReceivedDocument],
-    ) -> BoxFuture<'a, Result<(), DbErr>> {
+    ) -> BoxFuture<'a, Result<(), RecoveryError>> {
         async move {
             for document in documents {
                 let Sale { serial, number } = sale(document);

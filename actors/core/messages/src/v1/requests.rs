@@ -89,6 +89,14 @@ pub enum MarkClaimed {
     },
 }
 
+/// Which receipts of this till's shift has the store taken from another disk?
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AskSalvaged {
+    pub shift: u32,
+    /// The answer has the next few with higher numbers than this.
+    pub after: u64,
+}
+
 /// Which business day is it in the store for a shift that opens now?
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AskBusinessDay {

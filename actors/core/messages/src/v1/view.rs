@@ -33,6 +33,9 @@ pub struct TillView {
     /// The computer's clock has leapt, so receipts may get a wrong date.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_clock_in_doubt: bool,
+    /// A new or restored till cannot sell until its store has answered once.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub awaits_server: bool,
     /// The number of the open receipt, or of the next one.
     pub sequence: u64,
     pub mode: TillMode,
