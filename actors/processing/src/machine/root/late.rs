@@ -1,5 +1,7 @@
 //! Operations reported after their right was fenced. Any shortfall becomes a debt: a wallet never goes below zero.
 
+use domain::money::Money;
+
 use super::Root;
 use crate::machine::customer::pending_of;
 use crate::machine::log::StoreDocument;
@@ -98,10 +100,16 @@ impl Root {
             let id = operation.line(OWED);
             let reference = transfer.reference;
             self.post(movement(id, TransferCode::LateSpend, debt_of(wallet), transfer.credit, left, reference), now);
-            let sentence = format!(
-                "{left} of wallet {wallet} were spent at the store without a right: they are owed by the customer"
-            );
-            self.alert(store, operation, sentence, now);
+            // Rights that stores hold now will repay it.
+            let held: i64 = self.holders(wallet).map(|(_, right)| right).sum();
+            if self.meta.recovering || self.debt(wallet) > held {
+                let cards = self.people.by_owner.get(&wallet.owner()).map(|customer| customer.cards.as_slice());
+                let card = cards.and_then(<[_]>::first).map_or_else(|| wallet.to_string(), |card| card.number.clone());
+                let amount = Money::from_minor(left);
+                let sentence = format!("{card} has spent {amount} more than it had, and its customer owes that");
+                self.alert(store, operation, sentence, now);
+            }
+            self.collect_debt(wallet, now);
         }
     }
 
