@@ -38,3 +38,12 @@ pub fn begin_rehearsal() {
     runtime::rehearsal::begin();
     devices::port::bar_all();
 }
+
+/// Writes a line for the person who starts a node. Unlike the standard macro, it survives a log on a full disk.
+#[macro_export]
+macro_rules! tell_operator {
+    ($($words:tt)*) => {{
+        use std::io::Write;
+        writeln!(std::io::stderr(), $($words)*).ok();
+    }};
+}

@@ -87,6 +87,7 @@ fn now_ms() -> i64 {
 /// | `backups/prune` | deletes actions after 35 days | they stay longer |
 /// | `backups/arrivals` | stops awaiting the receipts that have come back | they are looked up for each page |
 /// | `backups/schedule` | makes, checks and rotates backups | none are made |
+/// | `backups/stop` | backs a Z report up when the program stops | it waits for the next start |
 pub fn register(context: &mut NodeContext, ports: BackupPorts) -> Registration {
     let writer = context.database.writer.clone();
     context.restore_steps.redo(counters::REDO, async move |taken| {
@@ -141,6 +142,7 @@ pub fn register(context: &mut NodeContext, ports: BackupPorts) -> Registration {
         if machine.name() == server.name && !runtime::rehearsal::is_on() {
             let own = scheduler.insert(BackupScheduler::new(server.clone(), machine, ports.upstream));
             context.tree.child(own.clone().chore(ports.is_in_charge));
+            context.tree.child(own.clone().last_chore());
         }
     }
     Ok(Some(pages::pages(pages::BackupsState { server, scheduler, shelf, clock: context.clock.clone() })))

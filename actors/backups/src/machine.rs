@@ -2,12 +2,14 @@
 
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
 
 use db::database::{Database, Location};
 use db::secrets::SecretBox;
 use program::hq_location::DATABASE_FILE;
 use program::recovery::FeatureRecovery;
 use runtime::concerns::{Concern, Concerns};
+use tokio::sync::oneshot;
 
 use crate::schedule::BackupSchedule;
 
@@ -19,6 +21,8 @@ pub const OFFICE_SETTINGS: &str = "hq.toml";
 pub(crate) const REPLACED_PREFIX: &str = "replaced-";
 /// The folder of the programs that rollouts have brought. A restore must not take a machine back to an older one.
 pub const RELEASES_FOLDER: &str = "installed-releases";
+/// A service manager usually waits twice as long before it kills.
+const LAST_BACKUP_TIMEOUT: Duration = Duration::from_secs(45);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NodeKind {
@@ -96,6 +100,8 @@ pub struct BackupMachine {
     pub schedule: Option<BackupSchedule>,
     /// A single shop has two servers and one page about them.
     running: Arc<Mutex<Vec<RunningServer>>>,
+    /// The scheduler waits here, and drops the sender that it gets when it is done.
+    stop_listener: Arc<Mutex<Option<oneshot::Sender<oneshot::Sender<()>>>>>,
 }
 
 impl BackupMachine {
@@ -109,6 +115,7 @@ impl BackupMachine {
             refilled: Vec::new(),
             schedule: None,
             running: Arc::default(),
+            stop_listener: Arc::default(),
         }
     }
 
@@ -120,6 +127,23 @@ impl BackupMachine {
     /// Returns the folder of its first node.
     pub fn main_folder(&self) -> PathBuf {
         self.data.join(self.nodes.first().map_or(Path::new(""), NodeData::folder))
+    }
+
+    /// Makes the backup that a Z report has made due. Call it before the nodes stop; it takes at most 45 seconds.
+    pub async fn back_up_before_stop(&self) {
+        let (done, is_done) = oneshot::channel();
+        let listener = self.stop_listener.lock().unwrap_or_else(PoisonError::into_inner).take();
+        if listener.is_some_and(|listener| listener.send(done).is_ok())
+            && tokio::time::timeout(LAST_BACKUP_TIMEOUT, is_done).await.is_err()
+        {
+            tracing::warn!("the last backup before the stop has not finished in time");
+        }
+    }
+
+    pub(crate) fn listen_for_stop(&self) -> oneshot::Receiver<oneshot::Sender<()>> {
+        let (listener, stop) = oneshot::channel();
+        *self.stop_listener.lock().unwrap_or_else(PoisonError::into_inner) = Some(listener);
+        stop
     }
 
     pub(crate) fn name(&self) -> &str {

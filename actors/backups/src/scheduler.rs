@@ -82,6 +82,19 @@ impl BackupScheduler {
         PeriodicTask::spec("backups/schedule", FIRST_CHECK_AFTER, CHECK_INTERVAL, check)
     }
 
+    /// It serves [`BackupMachine::back_up_before_stop`].
+    pub(crate) fn last_chore(self) -> ChildSpec<PeriodicTask> {
+        PeriodicTask::spec("backups/stop", Duration::ZERO, CHECK_INTERVAL, async move || {
+            let Ok(_done) = self.machine.listen_for_stop().await else { return Ok(()) };
+            let mut work = self.work.lock().await;
+            let schedule = self.schedule().await?;
+            let target = self.target(&schedule).await?;
+            let newest_ms = self.stored(&target).await?.first().map_or(0, |newest| newest.at_ms);
+            let is_due = schedule.every_minutes > 0 && self.has_cashed_up_since(newest_ms, &target).await?;
+            if is_due { self.attempt(&mut work).await } else { Ok(()) }
+        })
+    }
+
     pub(crate) async fn schedule(&self) -> anyhow::Result<BackupSchedule> {
         match &self.machine.schedule {
             Some(schedule) => Ok(schedule.clone()),

@@ -1,5 +1,6 @@
 //! `hq-node serve`: runs the head office until the operating system asks it to stop.
 
+use std::io::Write;
 use std::path::PathBuf;
 
 use access::sign_in::FIRST_NAME;
@@ -43,7 +44,8 @@ pub(super) async fn serve(mut settings: HqSettings, file: PathBuf) -> anyhow::Re
     let _lock = NodeLock::take(&settings.data.join(DATABASE_FILE))?;
     ClockGuard::install(&settings.data);
     let node = HqNode::start(settings).await?;
-    println!("The head office is at {}", node.pages_url());
+    // The output may go to a file on a full disk.
+    writeln!(std::io::stdout(), "The head office is at {}", node.pages_url()).ok();
     if let Some(password) = node.first_password() {
         println!("First start: sign in as \"{FIRST_NAME}\" with the password {password} (shown only this once)");
     }

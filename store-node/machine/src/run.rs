@@ -109,7 +109,7 @@ pub async fn machine(settings: StoreSettings, with_screen: bool) -> anyhow::Resu
 pub async fn rehearsal(real: &StoreSettings, copy: &RehearsalCopy, with_screen: bool) -> anyhow::Result<()> {
     hq_node::begin_rehearsal();
     let settings = || real.for_rehearsal(&copy.data(), copy.pages);
-    eprintln!("{}", copy.restore(&settings()?.machine()?).await?);
+    hq_node::tell_operator!("{}", copy.restore(&settings()?.machine()?).await?);
     // Only the restored data says which product runs, so the settings are made again.
     run_nodes(settings()?, with_screen, None).await.map(drop)
 }
@@ -130,7 +130,7 @@ async fn run_process(
     let Some(process) = process else { return run_nodes(settings, with_screen, None).await.map(drop) };
     if process.has_switch(&settings) {
         start_logging(&settings, with_screen)?;
-        eprintln!("this machine is being upgraded, and starts again by itself");
+        hq_node::tell_operator!("this machine is being upgraded, and starts again by itself");
         return process.switch(&settings).await;
     }
     let machine = &process.machine;
@@ -190,7 +190,7 @@ async fn run_nodes(
     }
     // The old version could not open a backup from a trial.
     if !trial::is_on_trial() {
-        settings.sections = settings.sections.with(backup);
+        settings.sections = settings.sections.with(backup.clone());
     }
     if let Some(machine) = machine.filter(|_| settings.own_server().is_some()) {
         settings.sections = settings.sections.with(StoreRelay::new(machine.folder.clone()));
@@ -227,6 +227,9 @@ async fn run_nodes(
         }
     };
     tracing::info!(why, "stopping");
+    if matches!(end, RunEnd::Stopped) {
+        backup.back_up_before_stop().await;
+    }
     running.stop().await;
     let is_overruled = matches!(end, RunEnd::Switch(_)) && stop_signal.now_or_never().is_some();
     Ok(if is_overruled { RunEnd::Stopped } else { end })
@@ -292,7 +295,7 @@ impl RunningNodes {
         let thread = NodeThread::start(HQ, move |_| HqNode::start(own)).await?;
         let node = self.hq.insert(thread).handle();
         if !settings.guided_setup {
-            eprintln!("the head office serves its pages at {}/", node.pages_url());
+            hq_node::tell_operator!("the head office serves its pages at {}/", node.pages_url());
         }
         show_first_password(node.first_password(), self.with_screen)?;
 
@@ -312,7 +315,7 @@ impl RunningNodes {
         let hq = self.hq.as_ref().map(NodeThread::handle);
         let served = site::serve(settings, own, node, hq, self.ops_token.clone()).await?;
         if let Ok(address) = served.address {
-            eprintln!("{}", site::describe(settings, address));
+            hq_node::tell_operator!("{}", site::describe(settings, address));
             // No till may find the port of a trial.
             if !trial::is_on_trial() {
                 self.announcement = settings.link.announce(node.gate.authority(), address);
@@ -320,7 +323,7 @@ impl RunningNodes {
         }
         if runtime::rehearsal::is_on() && !settings.one_site {
             let password = site::add_rehearsal_user(node).await?;
-            eprintln!("sign in to the copy as \"{}\" with the password {password}", site::REHEARSAL_USER);
+            hq_node::tell_operator!("sign in to the copy as \"{}\" with the password {password}", site::REHEARSAL_USER);
         }
         show_first_password(served.first_password.as_deref(), self.with_screen)?;
         served.address.map(drop)
@@ -334,7 +337,7 @@ impl RunningNodes {
 
         let node = self.printing.insert(thread).handle();
         let scheme = if settings.link.is_encrypted() { "https" } else { "http" };
-        eprintln!("the print server serves its pages at {scheme}://{}/", node.address);
+        hq_node::tell_operator!("the print server serves its pages at {scheme}://{}/", node.address);
         Ok(show_first_password(node.first_password.as_deref(), self.with_screen)?)
     }
 
@@ -344,7 +347,7 @@ impl RunningNodes {
         let site = TouchSite::default();
         match TouchServer::of_machine(site.clone(), settings, listen).await {
             Ok(server) => {
-                eprintln!("touch screens pair at {}/", site.address().unwrap_or_default().url());
+                hq_node::tell_operator!("touch screens pair at {}/", site.address().unwrap_or_default().url());
                 self.touch = Some(server);
             }
             Err(error) => tracing::error!(error = format!("{error:#}"), "the touch screens are not served"),
@@ -371,7 +374,12 @@ impl RunningNodes {
         if settings.own_server().is_none() && self.printing.is_none() && !settings.listen.is_empty() {
             let served = nodes::serve_till(&settings.listen, node, self.ops_token.clone()).await;
             if !self.with_screen {
-                eprintln!("till {}/{} serves its operations at http://{}/ops", settings.store, own.number, served?);
+                hq_node::tell_operator!(
+                    "till {}/{} serves its operations at http://{}/ops",
+                    settings.store,
+                    own.number,
+                    served?
+                );
             } else if let Err(error) = served {
                 tracing::warn!(error = format!("{error:#}"), "the operations endpoints are not served");
             }
@@ -426,17 +434,17 @@ fn sell_despite(error: anyhow::Error, node: &str, settings: &StoreSettings, with
     if !with_screen {
         return Ok(());
     }
-    eprintln!("{node} did not start: {error:#}");
-    eprintln!("press Enter to sell without it; no sale is lost. Restart when the cause is fixed");
+    hq_node::tell_operator!("{node} did not start: {error:#}");
+    hq_node::tell_operator!("press Enter to sell without it; no sale is lost. Restart when the cause is fixed");
     std::io::stdin().read_line(&mut String::new())?;
     Ok(())
 }
 
 fn show_first_password(password: Option<&str>, with_screen: bool) -> std::io::Result<()> {
     let Some(password) = password else { return Ok(()) };
-    eprintln!("sign in as {FIRST_NAME} with the password {password}; it is shown only now");
+    hq_node::tell_operator!("sign in as {FIRST_NAME} with the password {password}; it is shown only now");
     if with_screen {
-        eprintln!("write it down and press Enter: the till's screen will cover it");
+        hq_node::tell_operator!("write it down and press Enter: the till's screen will cover it");
         std::io::stdin().read_line(&mut String::new())?;
         // A cashier would see it again whenever the till's screen closes, as it does for an upgrade.
         eprint!("{ERASE_TERMINAL}");

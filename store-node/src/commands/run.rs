@@ -1,6 +1,6 @@
 //! `store-node run`: this machine as its settings say, or in a folder without any, a new shop.
 
-use std::io::IsTerminal;
+use std::io::{IsTerminal, Write};
 use std::net::SocketAddr;
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
@@ -46,7 +46,8 @@ pub(super) async fn run(command: RunMachine) -> anyhow::Result<()> {
     if uses_folder_settings && !file.exists() {
         first_run::write(command.listen)?;
     } else if command.listen.is_some() {
-        eprintln!("--listen is only for a new shop; this one listens where its settings files say");
+        writeln!(std::io::stderr(), "--listen is only for a new shop; this one listens where its settings files say")
+            .ok();
     }
 
     let settings = settings::read(&file)?;

@@ -44,6 +44,8 @@ pub fn start(filter: &str, form: LogForm, to: &LogTo) -> Result<(), LoggingError
         LogTo::File(path) => (BoxMakeWriter::new(Mutex::new(RotatingLog::open(path, LOG_FILE_MAX_BYTES)?)), false),
     };
     let builder = tracing_subscriber::fmt().with_env_filter(parsed).with_writer(writer).with_ansi(colours);
+    // Its complaint about a log on a full disk would go to that disk too, and panic.
+    let builder = builder.log_internal_errors(false);
     match form {
         LogForm::Text => builder.try_init(),
         LogForm::Json => builder.json().flatten_event(true).try_init(),

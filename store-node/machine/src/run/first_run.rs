@@ -43,7 +43,7 @@ pub(super) async fn guide(
         SetupStage::Unfinished
     };
 
-    eprintln!("{}", invitation(stage, &addresses(head_office, settings), &path));
+    hq_node::tell_operator!("{}", invitation(stage, &addresses(head_office, settings), &path));
     if can_sell {
         return Ok(GuideEnd::StoreNeeded);
     }
