@@ -139,6 +139,7 @@ fn trade(context: &mut NodeContext, deps: &HqDeps, links: &DownlinksHandle) -> R
             context.partitions.clone(),
         ));
         context.tree.child(backoffice::day_corrections::follower(dated_sums(context)));
+        context.tree.child(backoffice::misdated::doubted::watcher(context.database.clone(), context.clock.clone()));
         context.tree.child(backoffice::abandoned_shifts::watch(context));
     }
 

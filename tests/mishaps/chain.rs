@@ -4,6 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use nix::sys::signal::Signal;
 use reqwest::{Method, StatusCode};
 use sandbox::office::until_ok;
 use sandbox::program::{CommandFailure, Program, binary, free_port, output_of};
@@ -119,6 +120,10 @@ impl ChainComputer {
     /// The power is cut.
     pub(super) fn stop(&mut self) {
         self.process = None;
+    }
+
+    pub(super) async fn shut_down(&mut self) {
+        self.process.take().expect("it runs").end_by(Signal::SIGTERM).await;
     }
 
     pub(super) fn site(&self) -> String {

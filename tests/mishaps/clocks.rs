@@ -264,3 +264,22 @@ fn a_backup_tells_a_new_computer_that_its_clock_is_lost() {
         shows(&office.owner().await, "/api/v1/alarms", "clock_doubted").await;
     });
 }
+
+#[test]
+#[ignore = "needs faketime"]
+fn a_head_office_with_a_dead_battery_blames_no_right_receipt() {
+    in_system(async {
+        let folder = tempfile::tempdir().unwrap();
+        let mut office = ChainComputer::office(folder.path(), None).await;
+        let mut server = office.add_below().await;
+        office.ahead_s = Some(-4_000 * 86_400);
+        office.start().await;
+        server.ahead_s = Some(2 * 86_400);
+        server.start().await;
+        server.keyboard(1).await.sell_milk().await;
+        let owner = office.owner().await;
+        shows(&owner, "/api/v1/receipts/S1/1/1", "business_day").await;
+        shows(&owner, "/api/v1/alarms", "clock_doubted").await;
+        assert_eq!(owner.json("/api/v1/misdated-receipts").await["runs"], json!([]));
+    });
+}

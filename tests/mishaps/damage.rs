@@ -4,9 +4,9 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
+use sandbox::in_system;
 use sandbox::program::output_of;
 use sandbox::terminal::CASH;
-use sandbox::{in_system, until};
 
 use super::chain::ChainComputer;
 use super::clocks::{issue_gift_card, offer_gift_card};
@@ -83,6 +83,7 @@ fn a_copied_till_is_salvaged_and_a_damaged_one_repaired() {
         till.enrol_at(&server);
         till.start().await;
         let mut keyboard = till.keyboard(3).await;
+        keyboard.shows("An earlier shift is open").await;
         keyboard.sell_milk().await;
         has_sales(3).await;
 
@@ -128,17 +129,17 @@ fn a_salvaged_receipt_reaches_its_gift_card_after_later_sales() {
         shop.stop();
         shop.command(&["restore", "copy", "--replace-till"]).unwrap();
         shop.start(None);
-        shop.scan_milk().await;
-        shop.terminal().pay(CASH).await;
-        shows(&shop.owner().await, SALES, "\"2.00\"").await;
         shows(&shop.owner().await, &balance, "\"balance\":\"50.00\"").await;
+        offer_gift_card(&mut shop, &balance).await;
+        shows(&shop.owner().await, SALES, "\"2.00\"").await;
+        shows(&shop.owner().await, &balance, "\"balance\":\"49.00\"").await;
 
         shop.stop();
         assert!(shop.command(&["salvage", "data/replaced-1"]).unwrap().contains("S0001/1-2 of"));
         shop.start(None);
         let owner = shop.owner().await;
         shows(&owner, SALES, "\"3.00\"").await;
-        shows(&owner, &balance, "\"balance\":\"49.00\"").await;
+        shows(&owner, &balance, "\"balance\":\"48.00\"").await;
     });
 }
 
@@ -208,18 +209,38 @@ fn a_damaged_till_and_a_revoked_server_raise_alarms_and_backups_go_on() {
 }
 
 #[test]
-#[ignore = "long"]
-fn a_z_report_is_followed_by_a_backup() {
+#[ignore = "slow"]
+fn a_z_report_is_backed_up_before_the_computer_is_switched_off() {
     in_system(async {
         let folder = tempfile::tempdir().unwrap();
         let office = ChainComputer::office(folder.path(), None).await;
-        let server = office.add_below().await;
+        let mut server = office.add_below().await;
         let mut till = server.keyboard(1).await;
         till.sell_milk().await;
         let owner = server.owner().await;
         owner.submit("/backups/place", &[("do", "head_office")]).await;
         back_up(&owner).await;
         till.close_shift().await;
-        until("another backup", async || owner.json("/api/v1/backups").await["backups"].get(1).map(drop)).await;
+        shows(&owner, "/api/v1/reports/four_way", "\"ok\"").await;
+        server.shut_down().await;
+        server.start().await;
+        let state = server.owner().await.json("/api/v1/backups").await;
+        assert_eq!(state["backups"].as_array().unwrap().len(), 2, "{state}");
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_store_starts_and_sells_although_its_log_cannot_be_written() {
+    in_system(async {
+        let folder = tempfile::tempdir().unwrap();
+        let office = ChainComputer::office(folder.path(), None).await;
+        let mut server = office.add_below().await;
+        server.owner().await;
+        server.stop();
+        let mut command = tokio::process::Command::from(server.program(&["run"]));
+        let _process = command.stderr(fs::File::create("/dev/full").unwrap()).kill_on_drop(true).spawn().unwrap();
+        server.keyboard(1).await.sell_milk().await;
+        shows(&office.owner().await, SALES, "\"1.00\"").await;
     });
 }

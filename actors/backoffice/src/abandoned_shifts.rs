@@ -50,7 +50,8 @@ async fn report_abandoned(database: &Database, directory: &Directory, clock: &Cl
         let UnclosedShift { store, till, shift, .. } = unclosed;
         let about = format!("{store}/{till}/{shift}");
         let text = format!(
-            "Shift {shift} of till {till} was not closed, and {why}. Count its drawer against the report of shifts."
+            "Shift {shift} of till {till} was not closed, and {why}. Close it at the till if it is still open there, \
+             or count its drawer against its receipts."
         );
         rows.extend(incidents::row(KIND, Uuid::nil(), (store, till), clock.now_ms(), &about, text));
     }

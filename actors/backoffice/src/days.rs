@@ -259,7 +259,8 @@ pub async fn tills_in_shift(db: &dyn Executor, store: &StoreId) -> Result<Vec<i6
     db::sql(select, [store.as_str().into()]).fetch_column(db).await
 }
 
-/// The first business day with a shift or a sale after the last closed day.
+/// The first business day with a shift or a sale after the last closed day, or else the last one that was left open
+/// before it.
 pub async fn first_open(database: &DatabaseConnection, store: &StoreId) -> Result<Option<NaiveDate>, DbErr> {
     let last: Option<NaiveDate> = closed_day::Entity::find()
         .select_only()
@@ -287,7 +288,13 @@ pub async fn first_open(database: &DatabaseConnection, store: &StoreId) -> Resul
     let select =
         "SELECT business_day FROM sales_hour WHERE business_day > $1 AND store = $2 ORDER BY business_day LIMIT 1";
     let first_sale = db::sql(select, [last.into(), store.as_str().into()]).fetch_value(database).await?;
-    Ok(first_shift.into_iter().chain(first_sale).min())
+    if let Some(day) = first_shift.into_iter().chain(first_sale).min() {
+        return Ok(Some(day));
+    }
+    let select = "SELECT business_day FROM sales_store s WHERE store = $1 AND NOT EXISTS \
+                  (SELECT 1 FROM closed_day c WHERE c.store = s.store AND c.day = s.business_day) \
+                  ORDER BY business_day DESC LIMIT 1";
+    db::sql(select, [store.as_str().into()]).fetch_value(database).await
 }
 
 /// The tills in `seen`, plus any that ever sold in this store.

@@ -20,6 +20,8 @@ use crate::day_corrections::{self, DayCorrection};
 
 /// The search ends after so many runs. The others show once these are moved.
 pub const RUNS_MAX: usize = 100;
+/// A server that doubts its own clock cannot say that a day has not come.
+const ANY_DAY: NaiveDate = NaiveDate::from_ymd_opt(9999, 12, 31).expect("it is a date");
 const NET: &str = "CASE kind WHEN 'sale' THEN total WHEN 'return' THEN -total ELSE 0 END";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
@@ -72,11 +74,14 @@ struct DatedReceipt {
 /// Lists the stores that have sales on a day that has not come in any time zone.
 pub async fn stores_ahead(db: &dyn Executor, clock: &Clock) -> Result<Vec<String>, DbErr> {
     let select = "SELECT DISTINCT store FROM sales_store WHERE business_day > $1 ORDER BY store LIMIT 100";
-    db::sql(select, [(clock.now().date_naive() + Days::new(1)).into()]).fetch_column(db).await
+    db::sql(select, [latest_day(clock).max(clock.now().date_naive() + Days::new(1)).into()]).fetch_column(db).await
 }
 
 /// `clock` is the store's. Without a recorded zone, its tills may be in tomorrow already.
 fn latest_day(clock: &Clock) -> NaiveDate {
+    if clock.is_in_doubt() {
+        return ANY_DAY;
+    }
     let margin = if clock.zone().is_some() { CLOCKS_DIFFER_MAX } else { TimeDelta::days(1) };
     (clock.now() + margin).date_naive()
 }

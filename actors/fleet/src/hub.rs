@@ -90,7 +90,7 @@ impl Fleet {
         }
         let mut reports = self.latest_reports();
         let is_accepted = match reports.get(&report.node) {
-            Some(known) => known.at_ms <= at_ms || known.at_ms > future_ms,
+            Some(known) => known.at_ms <= at_ms || known.at_ms > now_ms(),
             None => reports.len() < NODES_MAX,
         };
         if is_accepted {

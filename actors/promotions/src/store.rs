@@ -41,6 +41,10 @@ struct TimeResponder(Clock);
 
 impl Responder<StoreTimeRpc> for TimeResponder {
     async fn respond(&self, _: &Peer, _: NilBody) -> Result<DateTime<FixedOffset>, RequestRefusal> {
+        // A till would price by a wrong time, and be blamed for the difference.
+        if self.0.is_in_doubt() {
+            return Err(RequestRefusal::other("the store's clock is in doubt"));
+        }
         Ok(self.0.now())
     }
 }

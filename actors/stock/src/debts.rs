@@ -2,7 +2,7 @@
 
 pub mod reading;
 
-use chrono::{Days, NaiveDate};
+use chrono::{Days, NaiveDate, TimeDelta};
 use db::trail::{self, TrailAction};
 use db::{Executor, QueryExt, SelectExt, counters};
 use domain::limits::AMOUNT_MAX;
@@ -127,8 +127,23 @@ pub(crate) async fn follow_day(change: &StockTransaction, document: &StockDocume
     let Some(entry) = of_document(&change.transaction, document.id).await? else { return Ok(()) };
     let is_fixed = document.pay_by.is_some() || document.invoice_day.is_some();
     let pay_by = if is_fixed { entry.pay_by } else { entry.pay_by - (entry.day - document.day()) };
+    set_days(change, &entry, document.day(), pay_by).await
+}
+
+/// Moves payments and other entries without a document back by `days`, and at least to today, if their day has not come.
+pub(crate) async fn bring_back_entries(change: &StockTransaction, days: TimeDelta) -> Result<(), DbErr> {
+    let today = change.now.date_naive();
+    let ahead = Entity::find().filter(Column::Document.is_null()).filter(Column::Day.gt(today + Days::new(1)));
+    for entry in ahead.fetch_all(&change.transaction).await? {
+        let day = today.min(entry.day - days);
+        set_days(change, &entry, day, entry.pay_by - (entry.day - day)).await?;
+    }
+    Ok(())
+}
+
+async fn set_days(change: &StockTransaction, entry: &Model, day: NaiveDate, pay_by: NaiveDate) -> Result<(), DbErr> {
     let update = Entity::update_many().filter(Column::Id.eq(entry.id));
-    let update = update.col_expr(Column::Day, Expr::value(document.day())).col_expr(Column::PayBy, Expr::value(pay_by));
+    let update = update.col_expr(Column::Day, Expr::value(day)).col_expr(Column::PayBy, Expr::value(pay_by));
     update.execute(&change.transaction).await.map(drop)
 }
 

@@ -39,7 +39,9 @@ impl Stock {
             last_ms =
                 last_ms.max(last_moment_ms(&documents::get(transaction, id).await?).filter(|at_ms| *at_ms > future_ms));
         }
-        let Some(last_ms) = last_ms else { return Ok(()) };
+        let set_back = TimeDelta::milliseconds(leap.set_back_ms) + TimeDelta::hours(12);
+        debts::bring_back_entries(&change, TimeDelta::days(set_back.num_days())).await?;
+        let Some(last_ms) = last_ms else { return Ok(change.transaction.commit().await?) };
 
         // The clock's last reading before a stop may be some minutes old.
         let shift = TimeShift { future_ms, back_ms: leap.set_back_ms.max(last_ms - leap.ended_ms) };

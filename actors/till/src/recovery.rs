@@ -235,6 +235,9 @@ impl Comparison {
         if let Some(recovered) = store::recovered_documents(&till_state.database.writer).await.map_err(read_error)? {
             till_state.reload().await.map_err(read_error)?;
             record_missing(till_state, devices, &recovered).await?;
+            let status = till_state.status();
+            let has_returned = recovered.documents > 0 && status.shift.is_some();
+            till_state.shift_returned_at = has_returned.then_some(status.next_sequence);
         }
         self.settled = true;
         Ok(())

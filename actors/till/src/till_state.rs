@@ -59,6 +59,8 @@ pub struct TillState {
     pub(crate) fiscal_abilities: FiscalAbilities,
     pub(crate) vat_rates: VatRates,
     pub(crate) store_clock: StoreClock,
+    /// The store has given back an open shift, and this was the number of the next receipt then.
+    pub(crate) shift_returned_at: Option<u64>,
     pub(crate) settings: TillSettings,
     pub(crate) database: Database,
     pub(crate) catalogue: Catalogue,
@@ -82,6 +84,7 @@ impl TillState {
             fiscal_abilities: FiscalAbilities::WITH_STORAGE,
             vat_rates: VatRates::default(),
             store_clock: StoreClock::default(),
+            shift_returned_at: None,
             settings,
             database: ports.database.clone(),
             catalogue: ports.catalogue.clone(),

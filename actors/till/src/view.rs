@@ -53,6 +53,7 @@ impl Till {
             .closed
             .as_ref()
             .filter(|closed| till_state.shift().is_ok_and(|shift| shift.number == closed.shift));
+        let is_shift_returned = status.shift.is_some() && till_state.shift_returned_at == Some(status.next_sequence);
         let nothing_known = StatusLight { works: false, since: None, reason: None };
 
         TillView {
@@ -84,7 +85,7 @@ impl Till {
             unsent: 0,
             oldest_unsent: None,
             licence: None,
-            restored: dialogue.restored.map(str::to_owned),
+            restored: dialogue.restored.or(is_shift_returned.then_some("restored_shift")).map(str::to_owned),
             catalogue_version: till_state.catalogue.version(),
             asks: dialogue.asks().cloned(),
             training: till_state.settings.training,

@@ -3,22 +3,32 @@
 //! A receipt leaves the list when a later one says that this clock was right, or when a person decides its day.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
-use chrono::NaiveDate;
+use chrono::{NaiveDate, TimeDelta};
 use db::bulk::{self, UpsertSpec};
+use db::database::Database;
 use db::writes::Writes;
 use db::{Executor, QueryExt};
 use domain::ids::{StoreId, TillAddress, TillId};
 use domain::money::Money;
+use messages::v1::exchange::FIRST_FOREIGN_TILL;
 use messages::v1::receipt::{ClockNote, Receipt};
 use runtime::clock::{Clock, WallTime};
+use runtime::periodic_task::PeriodicTask;
+use runtime::spec::ChildSpec;
 use sea_orm::{DatabaseTransaction, DbErr, FromQueryResult, Value};
 use trade::receipts::ReceiptKey;
 
-use super::{MisdatedRun, MisdatingCause, NET, RUNS_MAX};
+use super::{ANY_DAY, MisdatedRun, MisdatingCause, NET, RUNS_MAX};
 use crate::day_corrections::{DayCorrection, IN_RANGE};
 use crate::ledger::stored_sequence;
 
+const FUTURE_CHECK_INTERVAL: Duration = Duration::from_secs(10);
+/// The head office's own clock may be behind by less without anybody knowing.
+const AHEAD_MAX: TimeDelta = TimeDelta::hours(2);
+/// A machine takes a clock that is so far behind for lost.
+const LOST_FROM: TimeDelta = TimeDelta::days(30);
 const DOUBTED: UpsertSpec =
     UpsertSpec { key: &["store", "till", "sequence"], ..UpsertSpec::new("doubted_receipt", &["leap"]) };
 /// This is a condition on the receipt `r`.
@@ -29,7 +39,7 @@ pub(super) const IS_TRUSTED: &str = "NOT EXISTS (SELECT 1 FROM doubted_receipt d
 #[derive(FromQueryResult)]
 struct DoubtedRun {
     till: i64,
-    /// The clock has leapt to this Unix millisecond. It is negated for receipts from before that leap.
+    /// The clock has leapt to this Unix millisecond. If it is negated, the receipts were made before that time.
     leap: i64,
     business_day: NaiveDate,
     first_number: i64,
@@ -94,13 +104,48 @@ async fn confirm(transaction: &DatabaseTransaction, receipt: &Receipt, leap: i64
     Ok(())
 }
 
+/// Whether an earlier receipt has confirmed this clock already. That is assumed if the one before it cannot be read.
 async fn follows_same_leap(db: &dyn Executor, receipt: &Receipt, leap: i64) -> Result<bool, DbErr> {
     let till = TillAddress { store: receipt.store.clone(), till: receipt.till };
-    let before =
-        trade::receipts::find(db, &ReceiptKey::Number { till, sequence: stored_sequence(receipt.sequence) - 1 })
-            .await?;
-    let note = before.and_then(|stored| stored.decode().ok()?.clock);
-    Ok(matches!(note, Some(ClockNote::Confirmed(other) | ClockNote::Doubted(other)) if other == leap))
+    let key = ReceiptKey::Number { till, sequence: stored_sequence(receipt.sequence) - 1 };
+    let before = trade::receipts::find(db, &key).await?.and_then(|stored| stored.decode().ok());
+    let notes = [Some(ClockNote::Confirmed(leap)), Some(ClockNote::Doubted(leap))];
+    Ok(before.is_none_or(|before| notes.contains(&before.clock)))
+}
+
+/// Receipts from the future would look right once their day has come, so the head office notes them while it can tell.
+pub fn watcher(database: Database, clock: Clock) -> ChildSpec<PeriodicTask> {
+    let note = async move || note_future(&database, &clock).await;
+    PeriodicTask::spec("trade/future-receipts", Duration::ZERO, FUTURE_CHECK_INTERVAL, note)
+}
+
+pub async fn note_future(database: &Database, clock: &Clock) -> Result<(), DbErr> {
+    let Some(earliest_day) = clock.of_every_zone().iter().map(Clock::today).min().filter(|_| !clock.is_in_doubt())
+    else {
+        return Ok(());
+    };
+    let select = "SELECT DISTINCT store FROM sales_store WHERE business_day > $1";
+    for store in db::sql(select, [earliest_day.into()]).fetch_column::<String>(&database.reader).await? {
+        let clock = clock.of_store(&store);
+        let future = format!(
+            "FROM receipt r WHERE business_day IN \
+             (SELECT business_day FROM sales_store WHERE store = $1 AND business_day > $2) \
+             AND store = $1 AND at_ms > $3 AND till + 0 < $4 AND {IS_TRUSTED}"
+        );
+        let future_ms = clock.now_ms() + AHEAD_MAX.num_milliseconds();
+        let values = [store.into(), clock.today().into(), future_ms.into(), i64::from(FIRST_FOREIGN_TILL.0).into()];
+        let any = db::sql(format!("SELECT sequence {future} LIMIT 1"), values.clone());
+        if any.fetch_value::<i64>(&database.reader).await?.is_some() {
+            // One time stands for the whole day, so that its receipts make one run.
+            let noon_ms = (clock.start_of(clock.today()) + TimeDelta::hours(12)).timestamp_millis();
+            let insert = format!(
+                "INSERT INTO doubted_receipt (store, till, sequence, leap) SELECT store, till, sequence, $5 {future} \
+                 ON CONFLICT DO NOTHING"
+            );
+            db::sql(insert, values.into_iter().chain([Value::from(-noon_ms)])).execute(&database.writer).await?;
+        }
+    }
+    Ok(())
 }
 
 pub(crate) async fn any_among(db: &dyn Executor, correction: &DayCorrection) -> Result<bool, DbErr> {
@@ -125,19 +170,21 @@ pub async fn find(db: &dyn Executor, store: &StoreId, clock: &Clock) -> Result<V
     );
     let doubted: Vec<DoubtedRun> = db::sql(select, [store.as_str().into()]).fetch_rows(db).await?;
     let clock = clock.of_store(store.as_str());
-    let today = clock.today();
+    let today = if clock.is_in_doubt() { ANY_DAY } else { clock.today() };
     let mut runs = Vec::new();
     for of_leap in doubted.chunk_by(|one, other| one.till == other.till && one.leap == other.leap) {
         let latest = &of_leap[0];
         let Ok(till) = latest.till.try_into().map(TillId) else { continue };
         let day_before = trusted_day(db, store, latest, "sequence < $3 ORDER BY sequence DESC").await?;
         let day_after = trusted_day(db, store, latest, "sequence > $3 ORDER BY sequence").await?;
-        // These were made before a clock was set back to that time.
-        let set_back_to = (latest.leap < 0).then(|| clock.day_of(clock.local(latest.leap.saturating_neg())));
+        let leapt_to = clock.day_of(clock.local(latest.leap.saturating_abs()));
         // After a holiday that nobody has confirmed, the days are right although the next receipt says nothing of it.
         let possible_days = day_after.and(day_before).unwrap_or_default()..=day_after.unwrap_or(today);
         let is_possible = of_leap.iter().all(|run| possible_days.contains(&run.business_day));
-        let right_day = set_back_to.or((!is_possible).then(|| day_after.unwrap_or(today)));
+        // A lost clock gives possible days too, but they lack the time for which its machine was off.
+        let is_lost = latest.leap >= 0 && day_before.is_some_and(|day| day - leapt_to > LOST_FROM);
+        let next_day = day_after.or((today != ANY_DAY).then_some(today)).filter(|_| is_lost || !is_possible);
+        let right_day = next_day.into_iter().chain((latest.leap < 0).then_some(leapt_to)).min();
         let cause = if right_day.is_some() { MisdatingCause::WrongClock } else { MisdatingCause::ClockInDoubt };
         let error = latest.business_day - right_day.unwrap_or(latest.business_day);
 

@@ -154,6 +154,33 @@ async fn receipts_of_a_doubted_clock_are_listed_until_it_is_confirmed_or_a_perso
     sell(15, "2026-12-12", doubted("2026-12-12")).await;
     sell(16, "2026-12-12", confirmed("2026-12-12")).await;
     assert_eq!(listed().await, ["14 2026-12-05 ClockInDoubt"], "a stall that opens weekly has confirmed only once");
+    shop.move_to(14, 14, "2026-12-05").await;
+
+    sell(17, "2026-12-12", doubted("2001-01-01")).await;
+    sell(18, "2026-12-13", None).await;
+    assert_eq!(listed().await, ["17 2026-12-13 WrongClock"], "a dead battery has missed the night");
+    shop.move_to(17, 17, "2026-12-13").await;
+
+    sell(19, "2026-12-21", confirmed("2026-12-20")).await;
+    sell(30, "2026-12-22", confirmed("2026-12-20")).await;
+    assert_eq!(listed().await, [""; 0], "a jump of the numbers casts no doubt");
+}
+
+#[tokio::test]
+async fn a_receipt_that_arrives_before_its_day_is_still_listed_after_it() {
+    let shop = TradeBooks::open().await;
+    let days = (1..).zip(["2026-12-01", "2026-12-03", "2026-12-03"]);
+    shop.receipts(&Vec::from_iter(days.map(|(number, day)| stating(day, number, &format!("{day}T11:00:00+03:00")))))
+        .await;
+    let clock = Clock::by_hand(at("2026-12-01T12:00:00+03:00"));
+    for now in ["2026-12-01T12:00:00+03:00", "2026-12-02T12:00:00+03:00", "2026-12-09T12:00:00+03:00"] {
+        clock.set(at(now));
+        misdated::doubted::note_future(&shop.database, &clock).await.unwrap();
+        let runs = misdated::doubted::find(&shop.database.reader, &StoreId::new("S1").unwrap(), &clock).await.unwrap();
+        let proposals =
+            Vec::from_iter(runs.iter().map(|run| (run.proposal.first, run.proposal.last, run.proposal.day)));
+        assert_eq!(proposals, [(2, 3, day("2026-12-01"))], "{now}");
+    }
 }
 
 #[tokio::test]
@@ -189,6 +216,11 @@ async fn a_receipt_of_a_day_to_come_does_not_show_that_its_till_has_sent_a_close
 
     shop.receipts(&receipts[7..]).await;
     assert!(has_caught_up().await);
+
+    let close = "UPDATE closed_day SET day = $1";
+    scratch::run(&shop.database.writer, close, [day("2027-12-03").into()]).await.unwrap();
+    let left_open = days::first_open(&shop.database.reader, &store).await.unwrap();
+    assert_eq!(left_open, Some(day("2026-12-03")), "a later closing hides no earlier day");
 }
 
 #[tokio::test]

@@ -352,6 +352,7 @@ done-signed-off = Signed off
 screen-restarted = The screen failed and was started again; the receipt is as it was.
 restored = The till has restarted; nothing is lost.
 restored-open-receipt = The till has restarted; the open receipt is here.
+restored-shift = An earlier shift is open. If this is a new drawer, close it first.
 restored-finished-receipt = The till has restarted; the last receipt is closed.
 restored-finished-operation = The till has restarted; the last operation is complete.
 restored-waiting-for-fiscal = The till was started again; the fiscal device does not answer yet.

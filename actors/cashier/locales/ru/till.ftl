@@ -362,6 +362,7 @@ done-signed-off = Кассир вышел
 screen-restarted = Экран дал сбой и перезапущен; чек на месте.
 restored = Касса перезапущена, данные сохранены
 restored-open-receipt = Незакрытый чек восстановлен
+restored-shift = Открыта прежняя смена. Если ящик другой, сначала закройте её
 restored-finished-receipt = Касса перезапущена, последний чек пробит
 restored-finished-operation = Касса перезапущена, последняя операция завершена
 restored-waiting-for-fiscal = Касса перезапущена, ККТ пока не отвечает

@@ -362,6 +362,7 @@ done-signed-off = Касир вийшов
 screen-restarted = Екран дав збій і перезапустився; чек на місці.
 restored = Касу перезапущено, дані збережено
 restored-open-receipt = Незакритий чек відновлено
+restored-shift = Відкрита попередня зміна. Якщо скринька інша, спершу закрийте її
 restored-finished-receipt = Касу перезапущено, останній чек пробито
 restored-finished-operation = Касу перезапущено, останню операцію завершено
 restored-waiting-for-fiscal = Касу перезапущено, РРО поки не відповідає

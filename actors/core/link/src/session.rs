@@ -43,7 +43,8 @@ impl Default for SendWindow {
 pub enum LinkIncident {
     #[error(
         "fork: document {sequence} of {whose} has chain {:08x}, expected {:08x}: its history was written twice. \
-         If two machines have sold under this name, keep one, and take the other's receipts with `store-node salvage`",
+         A machine that was replaced cannot come back: give a new code to its replacement or to an empty folder, and take \
+         the old one's receipts with `store-node salvage`",
         hash_prefix(.theirs),
         hash_prefix(.ours)
     )]

@@ -44,6 +44,10 @@ fn documents_and_sales_of_a_wrong_year_come_back_in_their_order() {
         wrong.enter(document(Count, "S1", day(27) + YEAR + TimeDelta::hours(2), &[("A", 95, "")])).await;
         sell(&wrong, 2, day(28) + YEAR, 2).await;
 
+        let pay = "INSERT INTO stock_debt (id, supplier, store, kind, day, pay_by, amount, reference, note, who) \
+                   VALUES (9, '1', '', 'payment', $1, $1, -3000, '', '', 'test')";
+        db::scratch::run(&books.database.writer, pay, [(day(28) + YEAR).date_naive().into()]).await.unwrap();
+
         let error_ms = YEAR.num_milliseconds();
         let leap = EndedLeap { ended_ms: day(30).timestamp_millis(), set_back_ms: error_ms, error_ms: Some(error_ms) };
         for _ in 0..2 {
@@ -51,8 +55,8 @@ fn documents_and_sales_of_a_wrong_year_come_back_in_their_order() {
             assert_eq!(books.held("S1", "A").await[0], 93_000);
             assert_eq!(books.stock.document(delivery.id).await.unwrap().at, Some(day(27)));
         }
-        let debts: Vec<(NaiveDate, NaiveDate)> = books.rows("SELECT day, pay_by FROM stock_debt").await;
-        assert_eq!(debts, [(day(27).date_naive(), day(27).date_naive())]);
+        let debts: Vec<(NaiveDate, NaiveDate)> = books.rows("SELECT day, pay_by FROM stock_debt ORDER BY id").await;
+        assert_eq!(debts, [27, 28].map(|nth| (day(nth).date_naive(), day(nth).date_naive())));
         sell(books, 3, day(30), 4).await;
         assert_eq!(books.held("S1", "A").await[0], 89_000);
     });
