@@ -134,6 +134,7 @@ impl MigratorTrait for ServerMigrator {
             dataserver::m20270103_item_sources::Migration::boxed(),
             trade::m20270103_doubted_receipts::Migration::boxed(),
             trade::m20270104_salvaged_receipts::Migration::boxed(),
+            shared::m20270104_request_keys::Migration::boxed(),
         ]
     }
 }

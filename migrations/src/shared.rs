@@ -2,6 +2,7 @@
 
 pub(crate) mod m20261227_guards;
 pub(crate) mod m20261231_change_packs;
+pub(crate) mod m20270104_request_keys;
 
 pub mod change_log;
 pub mod change_pack;
@@ -10,4 +11,5 @@ pub mod import_mapping;
 pub mod incident;
 pub mod node_restore;
 pub mod node_setting;
+pub mod request_key;
 pub mod trail_action;

@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
+use web::idempotency::KeyedRequest;
 use chrono::{Datelike, NaiveDateTime, TimeDelta, Timelike};
 use db::database::Database;
 use db::{Executor, QueryExt, changes, counters};
@@ -174,15 +175,39 @@ impl PromotionBook {
     }
 
     /// Stores a draft, and publishes it if `state` says so. A record with id 0 gets the next one, which is returned.
-    pub async fn put<R: BookRecord>(&self, who: &str, mut record: R, state: PublishState) -> Result<u32, BookError> {
+    pub async fn put<R: BookRecord>(&self, who: &str, record: R, state: PublishState) -> Result<u32, BookError> {
+        self.put_once(who, None, record, state).await
+    }
+
+    /// Does what [`PromotionBook::put`] does, unless a request with this key has done it.
+    pub(crate) async fn put_once<R: BookRecord>(
+        &self,
+        who: &str,
+        key: Option<&KeyedRequest>,
+        record: R,
+        state: PublishState,
+    ) -> Result<u32, BookError> {
         let transaction = self.begin().await?;
+        let work = async { self.store(&transaction, who, record, state).await.map(i64::from) };
+        let id = program::idempotency::once(&transaction, &self.clock, key, work).await?;
+        self.commit(transaction).await?;
+        u32::try_from(id).map_err(|_| BookError::Unknown)
+    }
+
+    async fn store<R: BookRecord>(
+        &self,
+        transaction: &DatabaseTransaction,
+        who: &str,
+        mut record: R,
+        state: PublishState,
+    ) -> Result<u32, BookError> {
         if record.id() == 0 {
-            let last = storage::highest_id(&transaction, R::KIND).await?;
-            let next = counters::next(&transaction, R::KIND, last).await?;
+            let last = storage::highest_id(transaction, R::KIND).await?;
+            let next = counters::next(transaction, R::KIND, last).await?;
             record.set_id(u32::try_from(next).unwrap_or(ID_MAX + 1));
         }
 
-        let before: Option<BookEntry<R>> = read(&transaction, record.id()).await?;
+        let before: Option<BookEntry<R>> = read(transaction, record.id()).await?;
         if before.as_ref().is_some_and(|entry| entry.state != PublishState::Draft) {
             return Err(validation_error!("", "bad-published").into());
         }
@@ -196,11 +221,10 @@ impl PromotionBook {
 
         if state == PublishState::Published {
             self.check_not_over(&record)?;
-            record.publish(&transaction, self.now(), self.clock.trusted()).await?;
+            record.publish(transaction, self.now(), self.clock.trusted()).await?;
         }
         let action = if state == PublishState::Draft { "saved" } else { domain::word::word_of(&state) };
-        self.write(&transaction, who, action, before.as_ref(), &record, state).await?;
-        self.commit(transaction).await?;
+        self.write(transaction, who, action, before.as_ref(), &record, state).await?;
         Ok(record.id())
     }
 

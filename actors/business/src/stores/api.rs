@@ -31,6 +31,7 @@ pub(super) fn routes() -> impl Iterator<Item = GuardedRoute> {
         get("/api/v1/stores/{store}", view, store, "One store with its tills."),
         put("/api/v1/stores/{store}/tills/{till}", operate, put_till, "Add a till or replace its record."),
         post("/api/v1/stores/{store}/tills/{till}/code", operate, till_code, "Make a code for `store-node join`.")
+            .repeatable()
             .documented(|operation| operation.note("It replaces the till's unused ones. The store must be online.")),
         post("/api/v1/stores/{store}/tills/{till}/revoke", operate, revoke_till, "Revoke the till's machine.")
             .documented(|operation| operation.note("Its store refuses it at once, or when the store is back online.")),
@@ -38,6 +39,7 @@ pub(super) fn routes() -> impl Iterator<Item = GuardedRoute> {
     let of_chain = [
         put("/api/v1/stores/{store}", manage, put_store, "Add a store or replace its record."),
         post("/api/v1/stores/{store}/code", manage, store_code, "Make a code for `store-node join`.")
+            .repeatable()
             .documented(|operation| operation.note("It replaces the store's unused ones.")),
     ];
     for_stores.into_iter().map(GuardedRoute::for_stores).chain(of_chain)

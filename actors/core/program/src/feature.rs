@@ -24,6 +24,7 @@ use tokio::sync::watch;
 use web::rights::{Right, RightRegistry};
 use web::site::{Pages, Site};
 
+use crate::idempotency::StoredAnswers;
 use crate::commands::{Commands, RunCommand};
 use crate::directory::DirectoryCache;
 use crate::recovery::{FeatureRecovery, RestoreSteps, TrailWriter};
@@ -160,8 +161,13 @@ impl NodeContext {
         let pages = pages.into_iter().zip(&self.recoveries).filter_map(observed);
         let pages = pages.chain([web::shell_pages::pages(), web::openapi::pages(), web::ops::menu_entry()]).collect();
         let rights = features.iter().flat_map(|feature| &feature.rights).copied().collect();
-        let site = Site::new(name, self.clock.clone(), pages).with_rights(rights);
-        Ok((links, site.with_directory(self.directory.subscribe())))
+        Ok((links, self.site(name, pages).with_rights(rights)))
+    }
+
+    pub(crate) fn site(&self, name: &str, pages: Vec<Pages>) -> Site {
+        let answers = StoredAnswers { database: self.database.clone(), clock: self.clock.clone() };
+        let site = Site::new(name, self.clock.clone(), pages);
+        site.with_directory(self.directory.subscribe()).with_answers(Arc::new(answers))
     }
 
     /// A factory for the actor of the links, with the handlers as features have wrapped them by now.

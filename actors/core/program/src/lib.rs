@@ -8,6 +8,7 @@ pub mod feature;
 pub mod hand_in;
 pub mod hq_location;
 pub mod http;
+pub mod idempotency;
 mod memory;
 pub mod page_relay;
 pub mod recovery;

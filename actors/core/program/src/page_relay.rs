@@ -12,7 +12,6 @@ use serde::Serialize;
 use web::page::AppState;
 use web::page::relay::{self, RelayHeader, RelayRefusal, RelayServer, RelayedRequest, RelayedResponse};
 use web::routes::GuardedRoute;
-use web::site::Site;
 use web::texts::Language;
 
 use crate::feature::NodeContext;
@@ -73,7 +72,7 @@ pub async fn ask<R: PageRpc>(upstream: &ActorRef<Question>, request: &RelayedReq
 /// Makes the head office answer its stores from `routes`.
 pub fn serve<R: PageRpc>(context: &mut NodeContext, routes: fn() -> Vec<GuardedRoute>, state: impl AppState) {
     // The site needs no name and no menu, because the store draws the frame.
-    let site = Site::new("", context.clock.clone(), Vec::new()).with_directory(context.directory.subscribe());
+    let site = context.site("", Vec::new());
     // The server needs the session's local task, and itself runs each handler to its end.
     context.requests.route::<R>(RelayHandler(RelayServer::new(site, routes, state)));
 }

@@ -102,6 +102,8 @@ async function drawPreview(form, signal) {
   for (const [name, value] of new FormData(form)) {
     if (typeof value === "string" && !form.querySelector(`[type=password][name="${name}"]`)) body.append(name, value);
   }
+  // With the form's id the server would keep each preview as the answer to a repeat.
+  body.delete("form_id");
   const answer = await fetch(form.dataset.preview ?? "", { method: "POST", body, redirect: "error", signal });
   const place = document.querySelector("[data-previewed]");
   if (answer.ok && place) place.innerHTML = await answer.text();

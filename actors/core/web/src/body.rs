@@ -4,11 +4,13 @@
 
 mod counting;
 mod packing;
+mod peeking;
 
 use std::future::{Ready, ready};
 use std::ops::Deref;
 use std::time::Duration;
 
+use actix_web::web::Bytes;
 use actix_web::dev::Payload;
 use actix_web::{FromRequest, HttpMessage, HttpRequest};
 use futures_util::StreamExt;
@@ -18,6 +20,7 @@ use serde::de::DeserializeOwned;
 use self::counting::ValueCounter;
 pub use self::counting::{BodyFormat, JsonLimits};
 use self::packing::Compression;
+pub(crate) use self::peeking::{BodyStart, peek};
 use crate::body_limits::{BodyLimits, announces_more_than};
 use crate::forms::FormData;
 use crate::http_error::HttpError;
@@ -133,12 +136,7 @@ async fn read_chunks(
     }
     let mut counter = ValueCounter::new(format);
     let mut body = Vec::new();
-    loop {
-        let next = tokio::time::timeout(SILENCE_MAX, chunks.next()).await;
-        let Some(chunk) = next.map_err(|error| RequestBodyError::BrokenOff(error.to_string()))? else {
-            return Ok(body);
-        };
-        let chunk = chunk.map_err(|error| RequestBodyError::BrokenOff(error.to_string()))?;
+    while let Some(chunk) = next_chunk(chunks).await? {
         if body.len() + chunk.len() > bytes_max {
             return Err(RequestBodyError::TooManyBytes(bytes_max));
         }
@@ -148,6 +146,13 @@ async fn read_chunks(
         }
         body.extend_from_slice(&chunk);
     }
+    Ok(body)
+}
+
+async fn next_chunk(chunks: &mut Payload) -> Result<Option<Bytes>, RequestBodyError> {
+    let next = tokio::time::timeout(SILENCE_MAX, chunks.next()).await;
+    let next = next.map_err(|error| RequestBodyError::BrokenOff(error.to_string()))?;
+    next.transpose().map_err(|error| RequestBodyError::BrokenOff(error.to_string()))
 }
 
 /// Reads JSON of at most the bytes that the server allows, for a handler that parses it itself.

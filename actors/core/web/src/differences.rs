@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Map, Value, json};
 
+use crate::idempotency::FORM_ID;
 use crate::forms::{ACTION, FormData, stale};
 use crate::rights::RightRegistry;
 use crate::site::Site;
@@ -21,7 +22,7 @@ pub struct Difference {
 pub fn of_form(form: &FormData) -> Map<String, Value> {
     let is_secret =
         |name: &str| name.split(['.', '_']).any(|part| ["password", "pin", "secret", "token"].contains(&part));
-    let is_shown = |name: &str| ![ACTION, stale::SEEN, "tab"].contains(&name) && !is_secret(name);
+    let is_shown = |name: &str| ![ACTION, FORM_ID, stale::SEEN, "tab"].contains(&name) && !is_secret(name);
 
     let mut rows_by_field: BTreeMap<&str, Vec<Vec<&str>>> = BTreeMap::new();
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();

@@ -179,6 +179,15 @@ impl HttpError {
         HttpError::new(StatusCode::CONFLICT, "OS-1105", text)
     }
 
+    pub(crate) fn key_taken() -> HttpError {
+        HttpError { key: Some("bad-key-used"), ..HttpError::against_rules("") }.with_english_text()
+    }
+
+    /// The first request with this key may or may not have been carried out.
+    pub(crate) fn unanswered() -> HttpError {
+        HttpError::of_kit(StatusCode::CONFLICT, "OS-1106", Vec::new())
+    }
+
     /// An internal error. The cause is logged, not shown to the visitor.
     pub fn internal(cause: impl fmt::Display) -> HttpError {
         tracing::error!(cause = %cause, "request failed");

@@ -1,30 +1,69 @@
-//! The header by which a program makes sure that a request which it repeats is carried out once.
+//! Carries out a request once, however often it is sent.
+//!
+//! A program names its request with the header [`HEADER`], and a page names its form with the field [`FORM_ID`]. Every
+//! route that changes something follows one [`RepeatRule`].
 
-use actix_web::HttpRequest;
-use schemars::JsonSchema;
+mod key;
+pub(crate) mod layer;
+
+use std::time::Duration;
+
+use futures_util::future::BoxFuture;
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+pub use self::key::{IdempotencyKey, KeyedRequest, RequestKey};
+use crate::http_error::HttpError;
 
 pub const HEADER: &str = "Idempotency-Key";
-const KEY_BYTES_MAX: usize = 128;
+pub const FORM_ID: &str = "form_id";
 
-/// Use a new one for each thing that is to be done once.
-#[derive(Clone, Debug, JsonSchema)]
-#[schemars(with = "String", extend("minLength" = 1, "maxLength" = KEY_BYTES_MAX, "pattern" = "^[!-~]+$"))]
-pub struct IdempotencyKey(String);
+/// What a route does with a request that comes again.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RepeatRule {
+    /// The first answer is kept and given again. It is the rule of every route that says nothing else.
+    KeptAnswer,
+    /// The handler takes a [`RequestKey`] and recognises the repeat within its own change. It can then answer with
+    /// the present state, and a server that is killed before it answers leaves no doubt.
+    ByHandler,
+    /// Nothing is kept, because a second run does no harm.
+    Repeatable,
+}
 
-#[derive(Clone, Copy, Debug, thiserror::Error)]
-#[error("The header {HEADER} has 1 to {KEY_BYTES_MAX} visible characters.")]
-pub struct BadIdempotencyKey;
+#[derive(Debug, Serialize, Deserialize)]
+pub struct KeptAnswer {
+    status: u16,
+    headers: Vec<KeptHeader>,
+    body: String,
+}
 
-impl IdempotencyKey {
-    /// Returns `None` if the request has no such header.
-    pub fn of(request: &HttpRequest) -> Result<Option<IdempotencyKey>, BadIdempotencyKey> {
-        let Some(header) = request.headers().get(HEADER) else { return Ok(None) };
-        let key = header.to_str().map_err(|_| BadIdempotencyKey)?;
-        let is_valid = (1..=KEY_BYTES_MAX).contains(&key.len()) && key.bytes().all(|byte| byte.is_ascii_graphic());
-        if is_valid { Ok(Some(IdempotencyKey(key.to_owned()))) } else { Err(BadIdempotencyKey) }
-    }
+#[derive(Debug, Serialize, Deserialize)]
+struct KeptHeader {
+    name: String,
+    value: String,
+}
 
-    pub fn as_str(&self) -> &str {
-        &self.0
-    }
+/// What a request finds under its key.
+#[derive(Debug)]
+pub enum KeyState {
+    /// The key was free, and now belongs to this request.
+    Claimed,
+    /// The key came with another address or body.
+    Taken,
+    /// The first request is still running, or its server has stopped.
+    Unanswered { age: Duration },
+    Answered(KeptAnswer),
+}
+
+/// Keeps keys and answers where all processes of a node find them, also after a restart.
+pub trait AnswerStore: Send + Sync {
+    fn claim<'a>(&'a self, request: &'a KeyedRequest) -> BoxFuture<'a, Result<KeyState, HttpError>>;
+
+    /// Without an answer the key becomes free again.
+    fn settle<'a>(&'a self, request: &'a KeyedRequest, answer: Option<KeptAnswer>) -> BoxFuture<'a, ()>;
+}
+
+/// Returns the hidden input that must be the first of every form that changes something.
+pub fn form_id_input() -> String {
+    format!(r#"<input type="hidden" name="{FORM_ID}" value="{}">"#, Uuid::from_u128(rand::random()))
 }

@@ -84,7 +84,7 @@ fn build(routes: &[GuardedRoute], reports: &ReportRegistry, mut schemas: SchemaS
     let mut document = json!({ "openapi": "3.1.0", "paths": {} });
     for route in routes {
         *operation_mut(&mut document, route) =
-            operation::describe(&path_of(route), route.operation.as_ref(), reports, &mut schemas);
+            operation::describe(&path_of(route), route, reports, &mut schemas);
     }
     document["components"]["schemas"] = schemas.into_components().into();
     document["components"]["securitySchemes"]["token"] = json!({ "type": "http", "scheme": "bearer" });

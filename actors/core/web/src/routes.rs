@@ -12,6 +12,7 @@ use actix_web::middleware::{Next, from_fn};
 use actix_web::{Error, HttpMessage, HttpRequest, Route, web};
 use futures_util::future::BoxFuture;
 
+use crate::idempotency::{self, RepeatRule};
 use crate::authentication::Principal;
 pub use crate::body_limits::{BodyLimits, announces_more_than};
 use crate::forms::FormData;
@@ -27,6 +28,7 @@ pub struct GuardedRoute {
     pub path: &'static str,
     pub right: Option<Right>,
     pub is_for_stores: bool,
+    pub repeats: RepeatRule,
     pub(crate) origin: Option<StoreOrigin>,
     pub(crate) observer: Option<RequestObserver>,
     /// Only routes of the API have one.
@@ -36,7 +38,14 @@ pub struct GuardedRoute {
 
 impl GuardedRoute {
     fn new(method: &'static str, path: &'static str, right: Option<Right>, route: Route) -> GuardedRoute {
-        GuardedRoute { method, path, right, is_for_stores: false, origin: None, observer: None, operation: None, route }
+        let repeats = if method == "GET" { RepeatRule::Repeatable } else { RepeatRule::KeptAnswer };
+        GuardedRoute { method, path, right, is_for_stores: false, repeats, origin: None, observer: None, operation: None, route }
+    }
+
+    /// Declares that a second run does no harm, so that the route takes no idempotency key.
+    #[must_use]
+    pub fn repeatable(self) -> GuardedRoute {
+        GuardedRoute { repeats: RepeatRule::Repeatable, ..self }
     }
 
     /// Open the route to visitors who are bound to stores. Its handler must keep to `Principal::stores` (WB-5).
@@ -65,10 +74,14 @@ impl GuardedRoute {
     }
 
     fn add_to(self, config: &mut web::ServiceConfig) {
-        let GuardedRoute { method, path, right, is_for_stores, origin, observer, route, .. } = self;
+        let GuardedRoute { method, path, right, is_for_stores, repeats, origin, observer, route, .. } = self;
         let route = match observer {
             Some(observer) => route.wrap(from_fn(move |request, next| observe(observer.clone(), request, next))),
             None => route,
+        };
+        let route = match repeats {
+            RepeatRule::Repeatable => route,
+            rule => route.wrap(from_fn(move |request, next| idempotency::layer::apply_rule(rule, request, next))),
         };
         let reach = RouteScope::of(is_for_stores, origin.as_ref());
         let route = match right {

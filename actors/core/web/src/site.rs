@@ -10,6 +10,7 @@ use messages::v1::business::Directory;
 use runtime::clock::Clock;
 use tokio::sync::watch;
 
+use crate::idempotency::AnswerStore;
 use crate::app_state::AppState;
 use crate::authentication::Principal;
 use crate::components::KeyFigure;
@@ -186,6 +187,8 @@ pub struct Site {
     /// The code of the store whose server this is.
     store: Option<Arc<str>>,
     directory: watch::Receiver<Arc<Directory>>,
+    /// Without it a repeated request is carried out again.
+    pub(crate) answers: Option<Arc<dyn AnswerStore>>,
     pub(crate) openapi: Arc<std::sync::OnceLock<serde_json::Value>>,
 }
 
@@ -200,6 +203,7 @@ impl Site {
             features: features.into(),
             store: None,
             directory: watch::Sender::default().subscribe(),
+            answers: None,
             openapi: Arc::default(),
         }
     }
@@ -207,6 +211,11 @@ impl Site {
     #[must_use]
     pub fn with_directory(self, directory: watch::Receiver<Arc<Directory>>) -> Site {
         Site { directory, ..self }
+    }
+
+    #[must_use]
+    pub fn with_answers(self, answers: Arc<dyn AnswerStore>) -> Site {
+        Site { answers: Some(answers), ..self }
     }
 
     /// Adds rights that need not guard a route here, such as those of features that run on other nodes.

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use web::body::Json;
 use web::http_error::HttpError;
-use web::idempotency::{self, IdempotencyKey};
+use web::idempotency::RequestKey;
 use web::openapi::operation::OperationDoc;
 use web::page::Page;
 use web::routes::GuardedRoute;
@@ -40,24 +40,18 @@ const PAGE_ROWS: usize = 200;
 pub(super) fn routes() -> [GuardedRoute; 10] {
     [
         get(ORDERS, Some(ViewOrders), list, "List customers' orders, newest first."),
-        post(ORDERS, Some(KeepOrders), place, "Place a quote, an order or a layaway.").documented(takes_key),
+        post(ORDERS, Some(KeepOrders), place, "Place a quote, an order or a layaway."),
         get(RESERVATIONS, Some(ViewOrders), reserved, "List the goods that open orders wait for at a store.")
             .documented(|operation| operation.status("422", "The store is missing or unknown.")),
         get(ORDER, Some(ViewOrders), read, "Read an order with its lines and entries."),
         put(ORDER, Some(KeepOrders), change, "Replace the terms of an open order."),
-        post(DEPOSITS, Some(KeepOrders), deposit, "Enter a deposit that was paid outside the tills.")
-            .documented(takes_key),
-        post(REFUNDS, Some(RefundOrders), refund, "Enter a deposit that was paid back outside the tills.")
-            .documented(takes_key),
+        post(DEPOSITS, Some(KeepOrders), deposit, "Enter a deposit that was paid outside the tills."),
+        post(REFUNDS, Some(RefundOrders), refund, "Enter a deposit that was paid back outside the tills."),
         post(CANCEL, Some(KeepOrders), cancel, "Cancel an order, and free its goods."),
         get(INVOICES, Some(ViewOrders), list_invoices, "List invoices and credit notes, newest first.")
             .documented(|operation| operation.note("The PDF of each is at /invoices/{number}.")),
         post(INVOICES, Some(IssueInvoices), issue_invoice, "Issue the invoice of a receipt, or correct its details."),
     ]
-}
-
-fn takes_key(operation: &mut OperationDoc<'_>) {
-    operation.optional_header::<IdempotencyKey>(idempotency::HEADER);
 }
 
 #[derive(Deserialize, JsonSchema)]
@@ -118,11 +112,6 @@ fn answer(page: &OrdersPage, outcome: Result<CustomerOrder, OrderBookError>) -> 
     Ok(JsonResponse::ok(&OrderWithEntries { view, entries: entries.collect() }))
 }
 
-fn id_of(page: &OrdersPage, request: &HttpRequest) -> Result<Uuid, JsonError> {
-    let key = IdempotencyKey::of(request).map_err(|bad| HttpError::bad_request(bad.to_string()))?;
-    Ok(request_id(&page.principal.name, key.as_ref().map(IdempotencyKey::as_str)))
-}
-
 async fn list(page: Page<ViewOrders, OrderBook>, query: Query<OrderApiQuery>) -> JsonResult<CustomerOrdersPage> {
     let page = &page.erase_right();
     let stores = shown_stores(page, &query.store)?;
@@ -145,11 +134,11 @@ async fn read(page: Page<ViewOrders, OrderBook>, path: Path<OrderPath>) -> JsonR
 
 async fn place(
     page: Page<KeepOrders, OrderBook>,
-    request: HttpRequest,
+    key: RequestKey,
     body: Json<OrderRequest>,
 ) -> JsonResult<OrderWithEntries> {
     let page = &page.erase_right();
-    let id = id_of(page, &request)?;
+    let id = request_id(&page.principal.name, key.text());
     let placing = async { page.place(&page.principal.name, id, chosen_store(page, &body.store)?, &body).await };
     answer(page, placing.await)
 }
@@ -177,29 +166,29 @@ async fn cancel(page: Page<KeepOrders, OrderBook>, path: Path<OrderPath>) -> Jso
 async fn deposit(
     page: Page<KeepOrders, OrderBook>,
     path: Path<OrderPath>,
-    request: HttpRequest,
+    key: RequestKey,
     Json(payment): Json<OutsidePayment>,
 ) -> JsonResult<OrderWithEntries> {
-    enter(&page.erase_right(), &path.id, &request, OrderEntryKind::Deposit, payment).await
+    enter(&page.erase_right(), &path.id, &key, OrderEntryKind::Deposit, payment).await
 }
 
 async fn refund(
     page: Page<RefundOrders, OrderBook>,
     path: Path<OrderPath>,
-    request: HttpRequest,
+    key: RequestKey,
     Json(payment): Json<OutsidePayment>,
 ) -> JsonResult<OrderWithEntries> {
-    enter(&page.erase_right(), &path.id, &request, OrderEntryKind::Refund, payment).await
+    enter(&page.erase_right(), &path.id, &key, OrderEntryKind::Refund, payment).await
 }
 
 async fn enter(
     page: &OrdersPage,
     key: &str,
-    request: &HttpRequest,
+    key: &RequestKey,
     kind: OrderEntryKind,
     payment: OutsidePayment,
 ) -> JsonResult<OrderWithEntries> {
-    let entry_id = id_of(page, request)?;
+    let entry_id = request_id(&page.principal.name, key.text());
     let entering = async {
         let order = visible_order(page, key).await?;
         page.enter_payment(&page.principal.name, order.id, entry_id, kind, payment).await

@@ -157,7 +157,7 @@ pub(super) fn change_form(page: &OrdersPage, order: &CustomerOrder) -> Form {
 fn draw(page: &OrdersPage, store: &str, flash: Flash) -> HttpResult {
     let form = Form::post("", NEW_ORDER, vec![button("place", page.tr("order-place"))]);
     let mut section = Section::new(page.tr("order-new")).note(page.tr("order-new-note"));
-    section.forms.push(form.fields(fields(page, store)).hidden("form_id", Uuid::now_v7().to_string()));
+    section.forms.push(form.fields(fields(page, store)));
     let layout = PageLayout { flash, sections: vec![section], ..PageLayout::default() };
     page.render_sheet(&page.tr("order-new"), ORDERS, &layout)
 }

@@ -254,5 +254,4 @@ fn payment_form(page: &OrdersPage, order: &CustomerOrder, action: &'static str, 
     Form::post(l10n.tr(&format!("enter-{action}")), address(order.id), vec![button(action, l10n.tr("save"))])
         .note(l10n.tr("enter-note"))
         .fields(fields)
-        .hidden("form_id", Uuid::now_v7().to_string())
 }

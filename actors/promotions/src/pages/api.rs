@@ -1,5 +1,6 @@
 //! The REST API for promotions and price documents. What a program sends is published at once.
 
+use web::idempotency::RequestKey;
 use actix_web::HttpResponse;
 use actix_web::web::{Path, Query};
 use chrono::NaiveDateTime;
@@ -62,8 +63,8 @@ struct ChangedRecord {
     id: u32,
 }
 
-async fn publish<R: BookRecord>(page: EditorPage, Json(record): Json<R>) -> JsonResult<ChangedRecord> {
-    let id = page.put(&page.principal.name, record, PublishState::Published).await.map_err(refused)?;
+async fn publish<R: BookRecord>(page: EditorPage, key: RequestKey, Json(record): Json<R>) -> JsonResult<ChangedRecord> {
+    let id = page.put_once(&page.principal.name, key.request(), record, PublishState::Published).await.map_err(refused)?;
     Ok(JsonResponse::ok(&ChangedRecord { id }))
 }
 
@@ -86,13 +87,14 @@ struct PublishedPromotion {
 async fn publish_promotion(
     page: EditorPage,
     query: Query<PublishQuery>,
+    key: RequestKey,
     Json(mut promotion): Json<Promotion>,
 ) -> JsonResult<PublishedPromotion> {
     let unknown = goods::resolve(&page, &mut promotion).await.map_err(refused)?;
     if let Some(name) = unknown.iter().find(|name| !name.may_exist && !query.allow_unknown) {
         return Err(refused(validation_error!(name.field, "bad-goods", given = name.given)));
     }
-    let id = page.put(&page.principal.name, promotion, PublishState::Published).await.map_err(refused)?;
+    let id = page.put_once(&page.principal.name, key.request(), promotion, PublishState::Published).await.map_err(refused)?;
     Ok(JsonResponse::ok(&PublishedPromotion { id, unknown: unknown.into_iter().map(|name| name.given).collect() }))
 }
 

@@ -154,7 +154,6 @@ bad-menu-weighed = { $name } is not sold by the piece. Make an item for one port
 bad-menu-row = A row needs either a dish or a modifier group.
 bad-menu-edited = The menu was edited meanwhile, and those changes would be lost.
 bad-menu-size = The menu is too large. Set up whole groups in place of single dishes.
-bad-menu-key = This Idempotency-Key was used for another request.
 bad-modifier-price = The price of { $name } must be -1,000,000 to 1,000,000.
 bad-no-modifier = The group "{ $group }" has no modifier "{ $name }".
 bad-no-room = There is no room "{ $name }".

@@ -1,11 +1,9 @@
 //! Changes the chain's menu. A change, its entries in the log and its webhook calls are one transaction.
 
-use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use db::database::Database;
-use db::node_settings;
 use domain::require;
 use domain::validation::ValidationError;
 use futures_util::future::BoxFuture;
@@ -16,16 +14,11 @@ use messages::v1::catalogue::{ITEMS, MENUS};
 use program::feature::NodeContext;
 use runtime::clock::Clock;
 use sea_orm::{DatabaseTransaction, DbErr};
-use serde::{Deserialize, Serialize};
-use uuid::Uuid;
+use serde::Serialize;
 
 use super::log;
 use super::menus::{CHAIN_KEY, ChainMenus, store_key};
 use crate::setup::MenuContent;
-
-const REQUESTS_SETTING: &str = "menu_requests";
-/// This many idempotency keys are remembered.
-const REQUESTS_MAX: usize = 1_000;
 
 /// It is told of each change within its transaction.
 pub trait MenuWatcher: Send + Sync {
@@ -72,12 +65,6 @@ pub(super) struct MenuEdit<'a> {
     pub(super) transaction: DatabaseTransaction,
     before: ChainMenus,
     pub(super) menus: ChainMenus,
-}
-
-#[derive(Serialize, Deserialize)]
-struct KeyedMenuRequest {
-    key: Uuid,
-    fingerprint: Uuid,
 }
 
 impl MenuBook {
@@ -133,19 +120,6 @@ impl MenuBook {
 }
 
 impl MenuEdit<'_> {
-    /// Remembers a request, and returns whether it was carried out before. Refuses a key that came with another one.
-    pub(super) async fn is_repeat(&self, key: Uuid, fingerprint: Uuid) -> Result<bool, MenuBookError> {
-        let mut requests: VecDeque<KeyedMenuRequest> = node_settings::read(&self.transaction, REQUESTS_SETTING).await?;
-        match requests.iter().find(|request| request.key == key) {
-            Some(earlier) if earlier.fingerprint == fingerprint => return Ok(true),
-            Some(_) => return Err(domain::validation_error!("", "bad-menu-key").into()),
-            None => requests.push_front(KeyedMenuRequest { key, fingerprint }),
-        }
-        requests.truncate(REQUESTS_MAX);
-        node_settings::write(&self.transaction, REQUESTS_SETTING, &requests).await?;
-        Ok(false)
-    }
-
     /// Refuses modifiers whose items the catalogue cannot sell. A menu that is adopted or brought back is not asked this.
     pub(super) async fn check_new_parts(&self) -> Result<(), MenuBookError> {
         let items = datasets::read::by_keys(&self.transaction, ITEMS, self.menus.chain.part_codes()).await?;

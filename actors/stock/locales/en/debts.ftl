@@ -72,7 +72,6 @@ bad-from-document = such an entry is made and taken back by its stock document
 bad-only-for-debts = only another debt has such a day
 bad-only-for-payments = only a payment or a credit can be for an invoice
 bad-no-invoice = this supplier has no such invoice
-bad-key-used = this Idempotency-Key was used for another request
 # An order as a PDF
 order-pdf = PDF
 order-mail = Mail to the supplier

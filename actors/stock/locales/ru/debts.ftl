@@ -72,7 +72,6 @@ bad-from-document = такую запись создаёт и отменяет �
 bad-only-for-debts = срок бывает только у прочего долга
 bad-only-for-payments = в счёт другой записи идёт только платёж или скидка
 bad-no-invoice = у этого поставщика нет такого счёта
-bad-key-used = этот Idempotency-Key уже использован для другого запроса
 # An order as a PDF
 order-pdf = PDF
 order-mail = Отправить поставщику

@@ -72,7 +72,6 @@ bad-from-document = такий запис створює та скасовує �
 bad-only-for-debts = строк буває лише в іншого боргу
 bad-only-for-payments = у рахунок іншого запису йде лише платіж або знижка
 bad-no-invoice = цей постачальник не має такого рахунку
-bad-key-used = цей Idempotency-Key уже використано для іншого запиту
 # An order as a PDF
 order-pdf = PDF
 order-mail = Надіслати постачальнику

@@ -8,7 +8,6 @@ use actix_web::HttpRequest;
 use domain::stock::document::StockDocument;
 use web::body::BufferedBody;
 use web::http_error::HttpError;
-use web::idempotency::{self, IdempotencyKey};
 use web::openapi::operation::OperationDoc;
 use web::routes::GuardedRoute;
 use web::routes::api::{get, post, put};
@@ -18,7 +17,6 @@ use super::layer::{layered, layered_for};
 use super::{API_DOCUMENTS, PageResult};
 use crate::debts::NewDebtEntry;
 use crate::offers::OfferTerms;
-use crate::requests::RequestKey;
 use crate::rights::{KeepStock, ManageStock, ViewDebts, ViewLevels, ViewStock};
 use crate::suppliers::Supplier;
 
@@ -41,19 +39,17 @@ pub(super) fn routes() -> Vec<GuardedRoute> {
         get(API_DOCUMENTS, Some(ViewStock), documents::list, "List stock documents, newest first.")
             .documented(checks_address),
         post(API_DOCUMENTS, Some(KeepStock), documents::enter, "Make a new stock document.")
-            .documented(|operation| operation.body::<StockDocument>())
-            .documented(takes_key),
+            .documented(|operation| operation.body::<StockDocument>()),
         get(DOCUMENT, Some(ViewStock), documents::read, "Read a stock document.").documented(checks_address),
-        post(POST_DOCUMENT, Some(KeepStock), documents::post, "Post a draft.").documented(takes_key),
-        post(REVERSE_DOCUMENT, Some(KeepStock), documents::reverse, "Reverse a posted document.").documented(takes_key),
+        post(POST_DOCUMENT, Some(KeepStock), documents::post, "Post a draft."),
+        post(REVERSE_DOCUMENT, Some(KeepStock), documents::reverse, "Reverse a posted document."),
         get(SUPPLIERS, Some(ViewStock), suppliers::list, "List the suppliers."),
         get(OFFERS, Some(ViewStock), suppliers::offers, "List a supplier's articles and agreed prices.")
             .documented(checks_address),
     ];
     let for_chain = [
         post(SUPPLIERS, Some(ManageStock), suppliers::add, "Add a supplier.")
-            .documented(|operation| operation.body::<Supplier>())
-            .documented(takes_key),
+            .documented(|operation| operation.body::<Supplier>()),
         put(SUPPLIER, Some(ManageStock), suppliers::replace, "Replace a supplier's details.")
             .documented(|operation| operation.body::<Supplier>()),
         put(OFFERS, Some(ManageStock), suppliers::put_offers, "Set a supplier's articles and prices for some items.")
@@ -61,8 +57,7 @@ pub(super) fn routes() -> Vec<GuardedRoute> {
         get(ENTRIES, Some(ViewDebts), suppliers::statement, "Read a supplier's statement and unpaid invoices.")
             .documented(checks_address),
         post(ENTRIES, Some(ManageStock), suppliers::enter, "Enter a payment, or another entry without a document.")
-            .documented(|operation| operation.body::<NewDebtEntry>())
-            .documented(takes_key),
+            .documented(|operation| operation.body::<NewDebtEntry>()),
         post(VOID_ENTRY, Some(ManageStock), suppliers::void, "Take such an entry back."),
     ];
     let all = for_stores.into_iter().map(GuardedRoute::for_stores).chain(for_chain);
@@ -71,13 +66,4 @@ pub(super) fn routes() -> Vec<GuardedRoute> {
 
 fn checks_address(operation: &mut OperationDoc<'_>) {
     operation.status("422", "A parameter cannot be used.");
-}
-
-fn takes_key(operation: &mut OperationDoc<'_>) {
-    operation.optional_header::<IdempotencyKey>(idempotency::HEADER);
-}
-
-fn request_key(context: &StockContext, request: &HttpRequest, body: &BufferedBody) -> PageResult<Option<RequestKey>> {
-    let key = IdempotencyKey::of(request).map_err(|bad| HttpError::bad_request(bad.to_string()))?;
-    Ok(key.map(|key| RequestKey::new(&context.principal.name, key.as_str(), request.path(), &body.bytes)))
 }

@@ -23,7 +23,6 @@ use super::{DEBTS, PageResult, SUPPLIERS, StockBackend, label};
 use crate::debts::NewDebtEntry;
 use crate::debts::reading::{self, DebtEntry, SupplierAccount, SupplierStatement};
 use crate::documents::claims;
-use crate::requests::RequestKey;
 use crate::rights::{ManageStock, ViewDebts};
 use crate::rows::to_json;
 use crate::rules::debts::{DebtKind, is_far_above};
@@ -215,7 +214,7 @@ fn entry_section(context: &StockContext, account: &SupplierAccount, statement: &
         fields.insert(2, context.field("is_amount_right", FieldKind::Flag));
     }
     let form = Form::post("", context.current_address(), vec![button("enter", context.tr("save"))]);
-    let form = form.fields(fields).hidden("form_id", Uuid::now_v7().to_string());
+    let form = form.fields(fields);
     let mut section = Section::new(context.tr("debts-enter")).note(context.tr("debts-enter-note"));
     section.forms.push(form.main_action(context.tr("debts-enter")));
 
@@ -268,18 +267,14 @@ async fn save(context: &StockContext, supplier: &str, form: &Lenient<DebtEntryFo
         reference: form.paper.clone(),
         note: form.note.clone(),
     };
-    // Somebody may go back and send the same form with other values, so these belong to the key.
-    let key = format!("{supplier} {}", to_json(&form.pairs));
-    let request = (!form.form_id.is_empty()).then(|| RequestKey::new(who, &key, DEBTS, &[]));
-    // Only the page can ask. A second click must find its own payment and no question, so the key comes first.
-    let is_questioned = request.is_some() && !form.is_amount_right && context.principal.may(ViewDebts);
-    let entered = stock.once(request, async |change| {
-        if is_questioned {
-            question(context, &change.transaction, supplier, &entry).await?;
-        }
-        change.enter_debt(who, supplier, entry).await
-    });
-    entered.await.map(drop)
+    // Only the page can ask, and only its form has an id.
+    let is_questioned = !form.form_id.is_empty() && !form.is_amount_right && context.principal.may(ViewDebts);
+    let change = stock.begin().await?;
+    if is_questioned {
+        question(context, &change.transaction, supplier, &entry).await?;
+    }
+    change.enter_debt(who, supplier, entry).await?;
+    Ok(change.transaction.commit().await?)
 }
 
 /// Refuses an amount that is more likely a slip than meant.

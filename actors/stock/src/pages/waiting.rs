@@ -105,7 +105,7 @@ fn entry_section(page: &StorePage, suppliers: &BTreeMap<String, String>) -> Resu
         field("lines", FieldKind::Rows(columns)).help(page.tr("waiting-lines-help")),
     ];
     let form = Form::post("", WAITING, vec![button("enter", page.tr("waiting-save"))]);
-    section.forms.push(form.fields(fields).hidden("form_id", Uuid::now_v7().to_string()));
+    section.forms.push(form.fields(fields));
     section.html = item_script(&NamesByCode::default())?;
     Ok(section.note(page.tr("waiting-note")))
 }

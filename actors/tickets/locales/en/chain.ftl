@@ -46,4 +46,3 @@ bad-order-stale = The session of { $name } has changed since the order was given
 bad-order-large = One order takes at most { $max } sessions.
 bad-order-fields = Planning takes a show, a hall, a scale and starts. Other orders take sessions, and move them by minutes.
 bad-orders-waiting = { $max } orders already wait for { $name }.
-bad-request-key = This idempotency key was used for another request.

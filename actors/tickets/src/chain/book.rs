@@ -1,9 +1,10 @@
 //! The head office's side. All of it is in the database, under one lock, so any of its processes can answer.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
+use web::idempotency::KeyedRequest;
 use db::changes::LoggedChange;
 use db::database::Database;
 use db::trail::{self, TrailAction};
@@ -14,7 +15,6 @@ use link::apply::Peer;
 use link::requests::{RequestRefusal, Responder, require_store};
 use runtime::clock::Clock;
 use sea_orm::{DatabaseTransaction, DbErr};
-use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::content::{ChainProgramme, VenueMembership};
@@ -28,9 +28,6 @@ const CONTENT: &str = "programme/content";
 const REVISION: &str = "programme/revision";
 /// This setting has the code of each venue as a key, and serves as the lock.
 const VENUES: &str = "programme/venues";
-const REQUESTS: &str = "programme/requests";
-/// This many idempotency keys are remembered.
-const REQUESTS_MAX: usize = 1_000;
 const ORDERS_AT_ONCE_MAX: usize = 10;
 
 pub(crate) enum ProgrammeBookError {
@@ -48,19 +45,6 @@ impl From<DbErr> for ProgrammeBookError {
     fn from(error: DbErr) -> ProgrammeBookError {
         ProgrammeBookError::Database(error)
     }
-}
-
-#[derive(Clone, Copy, Serialize, Deserialize)]
-pub(crate) struct KeyedProgrammeRequest {
-    pub(crate) key: Uuid,
-    pub(crate) digest: u64,
-}
-
-/// Says who asks for a change. A request that was carried out before changes nothing.
-#[derive(Clone, Copy)]
-pub(crate) struct ProgrammeAuthor<'a> {
-    pub(crate) name: &'a str,
-    pub(crate) request: Option<KeyedProgrammeRequest>,
 }
 
 #[derive(Clone)]
@@ -157,22 +141,6 @@ impl ProgrammeBook {
         Ok(transaction)
     }
 
-    /// Returns `None` for a repeated request. Refuses a key that came with another one.
-    async fn begin(&self, author: ProgrammeAuthor<'_>) -> Result<Option<DatabaseTransaction>, ProgrammeBookError> {
-        let transaction = self.lock().await?;
-        if let Some(request) = author.request {
-            let mut requests: VecDeque<KeyedProgrammeRequest> = node_settings::read(&transaction, REQUESTS).await?;
-            match requests.iter().find(|earlier| earlier.key == request.key) {
-                Some(earlier) if earlier.digest == request.digest => return Ok(None),
-                Some(_) => return Err(validation_error!("", "bad-request-key").into()),
-                None => requests.push_front(request),
-            }
-            requests.truncate(REQUESTS_MAX);
-            node_settings::write(&transaction, REQUESTS, &requests).await?;
-        }
-        Ok(Some(transaction))
-    }
-
     async fn record(
         &self,
         transaction: &DatabaseTransaction,
@@ -198,55 +166,67 @@ impl ProgrammeBook {
 
     pub(crate) async fn edit(
         &self,
-        author: ProgrammeAuthor<'_>,
+        who: &str,
         edit: impl FnOnce(VenueSetup) -> Result<VenueSetup, ValidationError>,
     ) -> Result<(), ProgrammeBookError> {
-        let Some(transaction) = self.begin(author).await? else { return Ok(()) };
+        let transaction = self.lock().await?;
         let before: ChainProgramme = node_settings::read(&transaction, CONTENT).await?;
         let setup = VenueSetup::from(before.clone());
         let programme = ChainProgramme::checked(edit(setup.clone())?, &setup)?;
         let revision = self.revision_after(node_settings::read(&transaction, REVISION).await?);
         let logged = log::of_programme(&before, &programme);
-        self.record(&transaction, author.name, ProgrammeEvent::Saved { revision, programme }, logged).await?;
+        self.record(&transaction, who, ProgrammeEvent::Saved { revision, programme }, logged).await?;
         Ok(transaction.commit().await?)
     }
 
     pub(crate) async fn set_membership(
         &self,
-        author: ProgrammeAuthor<'_>,
+        who: &str,
         store: &str,
         membership: VenueMembership,
     ) -> Result<(), ProgrammeBookError> {
         check_distinct(membership.replaces.iter().cloned())?;
         membership.replaces.iter().try_for_each(|name| check_name(name))?;
-        let Some(transaction) = self.begin(author).await? else { return Ok(()) };
+        let transaction = self.lock().await?;
         let file = read_file(&transaction, store).await?;
         let logged = vec![log::of_membership(store, &file.membership, &membership)];
         let revision = self.revision_after(file.membership_revision);
         let event = ProgrammeEvent::Membership { store: store.to_owned(), revision, membership };
-        self.record(&transaction, author.name, event, logged).await?;
+        self.record(&transaction, who, event, logged).await?;
         Ok(transaction.commit().await?)
     }
 
     /// All are stored or none, but each venue then answers for itself.
     pub(crate) async fn order(
         &self,
-        author: ProgrammeAuthor<'_>,
+        who: &str,
+        key: Option<&KeyedRequest>,
         requests: &[PlanningRequest],
     ) -> Result<(), ProgrammeBookError> {
-        let Some(transaction) = self.begin(author).await? else { return Ok(()) };
-        let programme = node_settings::read(&transaction, CONTENT).await?;
+        let transaction = self.lock().await?;
+        let work = async { self.store_orders(&transaction, who, requests).await.map(|()| 0) };
+        program::idempotency::once(&transaction, &self.clock, key, work).await?;
+        Ok(transaction.commit().await?)
+    }
+
+    async fn store_orders(
+        &self,
+        transaction: &DatabaseTransaction,
+        who: &str,
+        requests: &[PlanningRequest],
+    ) -> Result<(), ProgrammeBookError> {
+        let programme = node_settings::read(transaction, CONTENT).await?;
         for request in requests {
             let store = request.store.clone();
-            if read_file(&transaction, &store).await?.waiting.len() >= OPEN_ORDERS_MAX {
+            if read_file(transaction, &store).await?.waiting.len() >= OPEN_ORDERS_MAX {
                 return Err(validation_error!("", "bad-orders-waiting", name = store, max = OPEN_ORDERS_MAX).into());
             }
-            let schedule = node_settings::read(&transaction, &schedule_setting(&store)).await?;
-            let given = Box::new(request.given(author.name, self.clock.now_ms(), &programme, &schedule)?);
+            let schedule = node_settings::read(transaction, &schedule_setting(&store)).await?;
+            let given = Box::new(request.given(who, self.clock.now_ms(), &programme, &schedule)?);
             let logged = vec![log::of_order(&store, &given)];
-            self.record(&transaction, author.name, ProgrammeEvent::Ordered { store, given }, logged).await?;
+            self.record(transaction, who, ProgrammeEvent::Ordered { store, given }, logged).await?;
         }
-        Ok(transaction.commit().await?)
+        Ok(())
     }
 
     /// Takes the refusals of these orders out of the inbox.

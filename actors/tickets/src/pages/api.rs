@@ -31,12 +31,13 @@ use crate::venue::bookings::{Booking, BookingChannel};
 use crate::wire::BookingRequest;
 
 pub(super) fn routes() -> impl Iterator<Item = GuardedRoute> {
+    // The caller chooses the id of a booking or a sale, and a repeat finds it.
     let selling = [
         get("/api/v1/tickets/sessions", None, sessions, "The coming sessions."),
         get("/api/v1/tickets/sessions/{id}", None, seats, "The free seats of a session, and their prices."),
-        post("/api/v1/tickets/bookings", None, book, "Book seats."),
+        post("/api/v1/tickets/bookings", None, book, "Book seats.").repeatable(),
         get("/api/v1/tickets/bookings/{id}", None, booking, "One booking."),
-        delete("/api/v1/tickets/bookings/{id}", None, cancel, "Cancel a booking."),
+        delete("/api/v1/tickets/bookings/{id}", None, cancel, "Cancel a booking.").repeatable(),
     ];
     let keys = get("/api/v1/tickets/keys", None, keys, "The public keys that sign tickets, in hexadecimal.");
     selling.into_iter().map(|route| route.documented(for_agents)).chain([keys]).chain(sales::routes())

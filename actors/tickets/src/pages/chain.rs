@@ -23,7 +23,7 @@ use self::planner::VenuePlanner;
 use super::desk::{SetupDesk, SetupEdit};
 use super::setup::VenueSetupTab;
 use super::{calendar, details, schedule, setup, validation_refusal};
-use crate::chain::book::{ProgrammeAuthor, ProgrammeBook, ProgrammeBookError};
+use crate::chain::book::{ProgrammeBook, ProgrammeBookError};
 use crate::chain::file::VenueFile;
 use crate::programme::HallHead;
 use crate::rights::ManageTickets;
@@ -89,10 +89,6 @@ fn address(route: &str, store: &str) -> String {
 
 fn tabs(l10n: &Localizer) -> Vec<(&'static str, String)> {
     vec![(PATH, l10n.tr("chain-venues")), (SETUP, l10n.tr("tab-shows")), (PRICES, l10n.tr("tab-prices"))]
-}
-
-fn author(page: &BookerPage) -> ProgrammeAuthor<'_> {
-    ProgrammeAuthor { name: &page.principal.name, request: None }
 }
 
 impl ProgrammeBookError {
@@ -163,7 +159,7 @@ impl SetupDesk for BookerPage {
     }
 
     async fn edit_setup(&self, edit: SetupEdit) -> Result<(), HttpError> {
-        self.edit(author(self), edit).await.map_err(|error| error.refusal(&self.l10n))
+        self.edit(&self.principal.name, edit).await.map_err(|error| error.refusal(&self.l10n))
     }
 
     fn render_setup(&self, title: Option<&str>, layout: PageLayout) -> HttpResult {

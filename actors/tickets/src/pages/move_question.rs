@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use web::idempotency::FORM_ID;
 use actix_web::HttpResponse;
 use askama::Template;
 use chrono::NaiveDate;
@@ -74,7 +75,7 @@ pub(super) async fn ask<D: ScheduleDesk>(
         summary: l10n.tr_with("move-summary", [("count", moves.len().into()), ("guests", guests.into())]),
         may_have_guests: guests > 0 || !D::HAS_LIVE_COUNTS,
         has_live_counts: D::HAS_LIVE_COUNTS,
-        hidden: request.sent.iter().filter(|(name, _)| name != ASK_FIRST).cloned().collect(),
+        hidden: request.sent.iter().filter(|(name, _)| name != ASK_FIRST && name != FORM_ID).cloned().collect(),
         action: request.action,
         back: request.back,
     };

@@ -28,7 +28,7 @@ pub(super) fn routes() -> [GuardedRoute; 9] {
         get("/api/v1/sso", right, provider, "The settings of single sign-on, without the secret."),
         put("/api/v1/sso", right, save_provider, "Set up the identity provider."),
         delete("/api/v1/sso", right, remove_provider, "Remove the identity provider, and sign its people out."),
-        post("/api/v1/sso/check", right, check, "Try the connection to the identity provider."),
+        post("/api/v1/sso/check", right, check, "Try the connection to the identity provider.").repeatable(),
         get("/api/v1/sso/groups", right, rules, "The role and the stores that each group gives."),
         put("/api/v1/sso/groups", right, replace_rules, "Replace all rules for groups."),
         get("/api/v1/sso/people", right, list_people, "The people who have signed in through the provider."),

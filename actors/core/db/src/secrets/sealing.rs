@@ -16,6 +16,11 @@ impl SealingKey {
         SealingKey(rand::random())
     }
 
+    /// What it seals is only as safe as `secret` is hard to guess.
+    pub fn of_secret(secret: &str) -> SealingKey {
+        SealingKey(blake3::derive_key("OpenStore sealing key", secret.as_bytes()))
+    }
+
     /// JSON keeps the parts apart, so that no two lists give the same tag.
     fn tag(&self, purpose: &[&str]) -> hmac::Tag {
         hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, &self.0), json!(purpose).to_string().as_bytes())

@@ -162,3 +162,5 @@ form-certificate = Its certificate
 form-certificate-help = Only for a server with a private certificate. Paste the text that begins with BEGIN CERTIFICATE.
 form-not-certificate = paste the whole certificate with its first and last lines, without its key, in at most 20,000 characters
 form-type-again = Type it again: it was not kept.
+bad-key-used = This Idempotency-Key was used for another request.
+refusal-os-1106 = This was sent before, and the server is still working on it or has stopped in the middle. Check whether it was carried out before you enter it again.

@@ -7,6 +7,9 @@ use actix_web::{HttpRequest, HttpResponse};
 use schemars::{JsonSchema, SchemaGenerator};
 use serde_json::{Value, json};
 
+use crate::http_error::HttpError;
+use crate::routes::GuardedRoute;
+use crate::idempotency::{HEADER, IdempotencyKey, RepeatRule};
 use super::entries;
 use super::schemas::{MakeSchema, SchemaSet, without_null};
 use crate::body::{BufferedBody, Json};
@@ -39,14 +42,21 @@ pub struct OperationDoc<'a> {
 /// A route without a source has no `summary`, which a test notices.
 pub(super) fn describe(
     path: &str,
-    source: Option<&OperationSource>,
+    route: &GuardedRoute,
     reports: &ReportRegistry,
     schemas: &mut SchemaSet,
 ) -> Value {
     let path_names = path.split('/').filter_map(|part| part.strip_prefix('{')?.strip_suffix('}')).collect();
     let mut operation = OperationDoc { reports, schemas, path_names, parameters: Vec::new(), fields: json!({}) };
     operation.set_path(String::json_schema);
-    if let Some(source) = source {
+    match route.repeats {
+        RepeatRule::Repeatable if route.method == "GET" => {}
+        RepeatRule::Repeatable => operation.fields["x-repeatable"] = true.into(),
+        RepeatRule::KeptAnswer | RepeatRule::ByHandler => {
+            operation.set_key_header();
+        }
+    }
+    if let Some(source) = &route.operation {
         operation.fields["summary"] = source.summary.into();
         source.steps.iter().for_each(|step| step(&mut operation));
     }
@@ -75,14 +85,9 @@ impl OperationDoc<'_> {
         self.set_parameter("query", name, schema);
     }
 
-    pub fn required_header<T: JsonSchema>(&mut self, name: &str) {
-        let schema = self.schemas.of_request(T::json_schema);
-        self.set_parameter("header", name, schema)["required"] = true.into();
-    }
-
-    pub fn optional_header<T: JsonSchema>(&mut self, name: &str) {
-        let schema = self.schemas.of_request(T::json_schema);
-        self.set_parameter("header", name, schema);
+    /// Says that the handler refuses a request without an idempotency key.
+    pub fn requires_key(&mut self) {
+        self.set_key_header()["required"] = true.into();
     }
 
     pub fn body<T: JsonSchema>(&mut self) {
@@ -109,6 +114,11 @@ impl OperationDoc<'_> {
         for media_type in TABLE_FILES {
             self.fields["responses"]["200"]["content"][media_type] = json!({});
         }
+    }
+
+    fn set_key_header(&mut self) -> &mut Value {
+        let schema = self.schemas.of_request(IdempotencyKey::json_schema);
+        self.set_parameter("header", HEADER, schema)
     }
 
     /// The type is a struct with a field for each parameter, or else the type of all of them.
@@ -158,12 +168,16 @@ impl OperationDoc<'_> {
 
 /// An argument or the answer of a handler of the API.
 pub trait OperationPart {
+    /// The handler recognises a repeated request itself.
+    const TAKES_KEY: bool = false;
+
     fn describe(_: &mut OperationDoc<'_>) {}
 }
 
 impl<R, G> OperationPart for Page<R, G> {}
 impl<T> OperationPart for Data<T> {}
 impl OperationPart for BufferedBody {}
+impl OperationPart for HttpError {}
 impl OperationPart for HttpRequest {}
 impl OperationPart for HttpResponse {}
 impl OperationPart for JsonError {}
@@ -202,6 +216,8 @@ impl<T: JsonSchema> OperationPart for JsonResponse<T> {
 macro_rules! made_of_parts {
     ($($whole:ty: $($part:ident)+;)+) => {$(
         impl<$($part: OperationPart),+> OperationPart for $whole {
+            const TAKES_KEY: bool = $($part::TAKES_KEY)||+;
+
             fn describe(operation: &mut OperationDoc<'_>) {
                 $($part::describe(operation);)+
             }

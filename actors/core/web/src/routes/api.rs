@@ -7,6 +7,7 @@ use actix_web::{FromRequest, Handler, HttpRequest, HttpResponse, HttpResponseBui
 use schemars::JsonSchema;
 use serde::Serialize;
 
+use crate::idempotency::RepeatRule;
 use super::GuardedRoute;
 use crate::http_error::HttpError;
 use crate::openapi::operation::{DescribeOperation, OperationPart, OperationSource};
@@ -17,7 +18,7 @@ where
     F: Handler<Args, Output: Responder + OperationPart + 'static>,
     Args: FromRequest + OperationPart + 'static,
 {
-    GuardedRoute::new("GET", path, right, web::get().to(handler)).with_operation(summary, <(Args, F::Output)>::describe)
+    GuardedRoute::new("GET", path, right, web::get().to(handler)).with_operation(summary, Signature::of::<(Args, F::Output)>())
 }
 
 pub fn post<F, Args>(path: &'static str, right: Option<Right>, handler: F, summary: &'static str) -> GuardedRoute
@@ -26,7 +27,7 @@ where
     Args: FromRequest + OperationPart + 'static,
 {
     GuardedRoute::new("POST", path, right, web::post().to(handler))
-        .with_operation(summary, <(Args, F::Output)>::describe)
+        .with_operation(summary, Signature::of::<(Args, F::Output)>())
 }
 
 pub fn put<F, Args>(path: &'static str, right: Option<Right>, handler: F, summary: &'static str) -> GuardedRoute
@@ -34,7 +35,7 @@ where
     F: Handler<Args, Output: Responder + OperationPart + 'static>,
     Args: FromRequest + OperationPart + 'static,
 {
-    GuardedRoute::new("PUT", path, right, web::put().to(handler)).with_operation(summary, <(Args, F::Output)>::describe)
+    GuardedRoute::new("PUT", path, right, web::put().to(handler)).with_operation(summary, Signature::of::<(Args, F::Output)>())
 }
 
 pub fn delete<F, Args>(path: &'static str, right: Option<Right>, handler: F, summary: &'static str) -> GuardedRoute
@@ -43,12 +44,26 @@ where
     Args: FromRequest + OperationPart + 'static,
 {
     GuardedRoute::new("DELETE", path, right, web::delete().to(handler))
-        .with_operation(summary, <(Args, F::Output)>::describe)
+        .with_operation(summary, Signature::of::<(Args, F::Output)>())
+}
+
+/// What the types of a handler say about its route.
+struct Signature {
+    describe: DescribeOperation,
+    takes_key: bool,
+}
+
+impl Signature {
+    fn of<T: OperationPart>() -> Signature {
+        Signature { describe: T::describe, takes_key: T::TAKES_KEY }
+    }
 }
 
 impl GuardedRoute {
-    fn with_operation(self, summary: &'static str, of_types: DescribeOperation) -> GuardedRoute {
-        GuardedRoute { operation: Some(OperationSource { summary, steps: vec![of_types] }), ..self }
+    fn with_operation(self, summary: &'static str, signature: Signature) -> GuardedRoute {
+        let operation = Some(OperationSource { summary, steps: vec![signature.describe] });
+        let repeats = if signature.takes_key { RepeatRule::ByHandler } else { self.repeats };
+        GuardedRoute { operation, repeats, ..self }
     }
 
     /// Adds what the handler's types cannot say, such as a body that the handler parses itself.

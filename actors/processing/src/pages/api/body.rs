@@ -1,6 +1,5 @@
 //! Request bodies and idempotency keys. A body is short JSON with known fields, validated before anything is done.
 
-use actix_web::HttpRequest;
 use actix_web::web::Payload;
 use domain::tender::Wallet;
 use futures_util::StreamExt as _;
@@ -9,7 +8,8 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use uuid::Uuid;
-use web::idempotency::IdempotencyKey;
+use web::http_error::HttpError;
+use web::idempotency::RequestKey;
 
 use super::error::{ApiError, ApiErrorKind};
 use super::views::AmountText;
@@ -270,9 +270,10 @@ pub async fn read<T: OperationBody>(mut payload: Payload) -> Result<(T, u128), A
 }
 
 /// Derive a stable operation id from the client's name and idempotency key. The same key is the same operation for ever.
-pub fn operation(request: &HttpRequest, machine: &str) -> Result<OperationId, ApiError> {
-    let key = IdempotencyKey::of(request).map_err(|_| ApiErrorKind::KeyBad)?.ok_or(ApiErrorKind::KeyMissing)?;
-    let digest = hash(&[b"operation", machine.as_bytes(), key.as_str().as_bytes()]);
+pub fn operation(key: Result<RequestKey, HttpError>, machine: &str) -> Result<OperationId, ApiError> {
+    let key = key.map_err(|_| ApiErrorKind::KeyBad)?;
+    let key = key.text().ok_or(ApiErrorKind::KeyMissing)?;
+    let digest = hash(&[b"operation", machine.as_bytes(), key.as_bytes()]);
 
     Ok(OperationId::from_uuid(digest & !UUID_KIND_MASK | UUID_NAME_BASED))
 }

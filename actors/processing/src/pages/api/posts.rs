@@ -5,6 +5,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use web::http_error::HttpError;
 use actix_web::HttpRequest;
 use actix_web::web::Payload;
 use db::trail::TrailAction;
@@ -14,7 +15,7 @@ use domain::word::word_of;
 use schemars::JsonSchema;
 use serde::Serialize;
 use uuid::Uuid;
-use web::idempotency::{self, IdempotencyKey};
+use web::idempotency::RequestKey;
 use web::page::Page;
 use web::routes::GuardedRoute;
 use web::routes::api::{JsonResponse, post};
@@ -53,7 +54,7 @@ pub(super) fn routes() -> [GuardedRoute; 6] {
 
 fn route<B: OperationBody>(path: &'static str, summary: &'static str) -> GuardedRoute {
     post(path, Some(UseAccounts), pay::<B>, summary).documented(|operation| {
-        operation.required_header::<IdempotencyKey>(idempotency::HEADER);
+        operation.requires_key();
         operation.body::<B>();
     })
 }
@@ -171,10 +172,10 @@ fn trail_action(request: DeskRequest, wallets: &[FoundWallet], outcome: &DeskOut
 /// The idempotency key is checked before the body is read.
 async fn pay<B: OperationBody>(
     shop: Page<UseAccounts, AccountsState>,
-    request: HttpRequest,
+    key: Result<RequestKey, HttpError>,
     payload: Payload,
 ) -> ApiResult<PostedOperation> {
-    let operation = body::operation(&request, &shop.principal.name)?;
+    let operation = body::operation(key, &shop.principal.name)?;
     let (body, fingerprint) = body::read::<B>(payload).await?;
     let by = OperatorNumber(shop.principal.name.clone());
     let payment = Arc::new(ApiOperation {

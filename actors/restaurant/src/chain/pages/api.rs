@@ -9,7 +9,6 @@ use serde::{Deserialize, Serialize};
 use web::body::Json;
 use web::forms::FormData;
 use web::http_error::HttpError;
-use web::idempotency::{self, IdempotencyKey};
 use web::openapi::operation::OperationDoc;
 use web::page::Page;
 use web::rights::{SetUpRestaurant, ViewCatalogue};
@@ -48,19 +47,14 @@ pub(super) fn routes() -> Vec<GuardedRoute> {
     let change = Some(SetUpRestaurant);
     vec![
         get(MENU, Some(ViewCatalogue), read_menu, "Read the chain's menu.").for_stores(),
-        put(MENU, change, put_menu, "Replace the chain's menu.").documented(document_key),
+        put(MENU, change, put_menu, "Replace the chain's menu."),
         get(STORE, Some(ViewCatalogue), read_store, "Read the menu that a store serves.").for_stores(),
         put(STORE, change, put_overrides, "Replace a store's overrides of the menu.")
-            .documented(document_key)
             .for_stores(),
         post("/api/v1/menu/import", change, upload, "Import a menu.").documented(imports::rest::document_upload),
         post("/api/v1/menu/import/{step}", change, step, "Go on with the import of a menu.")
             .documented(imports::rest::document_step),
     ]
-}
-
-fn document_key(operation: &mut OperationDoc<'_>) {
-    operation.optional_header::<IdempotencyKey>(idempotency::HEADER);
 }
 
 async fn read_menu(page: Page<ViewCatalogue, MenuBook>) -> JsonResult<MenuContent> {
@@ -78,24 +72,10 @@ async fn read_store(page: Page<ViewCatalogue, MenuBook>, path: Path<MenuStorePat
     Ok(JsonResponse::ok(&ServedMenu { has_own_menu, overrides, menu }))
 }
 
-/// A repeated key changes nothing, so a late retry cannot undo what was edited since.
-async fn replace<T: Serialize>(
-    scope: &MenuScope,
-    request: &HttpRequest,
-    body: T,
-    put: impl FnOnce(&mut ChainMenus, T),
-) -> JsonResult<EmptyObject> {
+async fn replace(scope: &MenuScope, put: impl FnOnce(&mut ChainMenus)) -> JsonResult<EmptyObject> {
     let l10n = &scope.page.l10n;
-    let key = IdempotencyKey::of(request).map_err(|bad| HttpError::bad_request(bad.to_string()))?;
     let mut edit = scope.edit().await?;
-    if let Some(key) = key {
-        let key = version(&[&scope.page.principal.name, key.as_str()]);
-        if edit.is_repeat(key, version(&(&scope.store, &body))).await.map_err(|error| error.refusal(l10n))? {
-            return Ok(JsonResponse::ok(&EmptyObject {}));
-        }
-    }
-
-    put(&mut edit.menus, body);
+    put(&mut edit.menus);
     for entry in edit.menus.entries_mut(scope.store.as_deref()) {
         for tax in entry.takeaway_tax.iter_mut().chain(&mut entry.delivery_tax) {
             *tax = stored_tax(&scope.rules, tax.clone()).map_err(|invalid| refusal(l10n, &invalid))?;
@@ -106,19 +86,18 @@ async fn replace<T: Serialize>(
     Ok(JsonResponse::ok(&EmptyObject {}))
 }
 
-async fn put_menu(page: EditorPage, request: HttpRequest, Json(content): Json<MenuContent>) -> JsonResult<EmptyObject> {
+async fn put_menu(page: EditorPage, Json(content): Json<MenuContent>) -> JsonResult<EmptyObject> {
     let scope = MenuScope::open(page.erase_right(), "").await?;
-    replace(&scope, &request, content, |menus, content| menus.chain = content).await
+    replace(&scope, |menus| menus.chain = content).await
 }
 
 async fn put_overrides(
     page: EditorPage,
     path: Path<MenuStorePath>,
-    request: HttpRequest,
     Json(overrides): Json<MenuOverrides>,
 ) -> JsonResult<EmptyObject> {
     let scope = MenuScope::open(page.erase_right(), &path.store).await?;
-    replace(&scope, &request, overrides, |menus, overrides| menus.store_mut(&path.store).overrides = overrides).await
+    replace(&scope, |menus| menus.store_mut(&path.store).overrides = overrides).await
 }
 
 /// The import flow checks and documents its parameters itself.

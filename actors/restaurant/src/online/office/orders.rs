@@ -82,7 +82,7 @@ impl OnlineOffice {
         let transaction = self.lock(&front.store).await?;
         match OnlineRecord::read(&transaction, id).await? {
             Some(earlier) if earlier.fingerprint == version(request) => return Ok(earlier),
-            Some(_) => return Err(validation_error!("", "bad-menu-key").into()),
+            Some(_) => return Err(validation_error!("", "bad-key-used").into()),
             None => {}
         }
         let mut record = priced?;

@@ -191,7 +191,7 @@ impl OnlineOffice {
         let transaction = self.lock(&front.store).await?;
         match ReservationRecord::read(&transaction, id).await? {
             Some(earlier) if earlier.fingerprint == fingerprint => return Ok(earlier.reservation),
-            Some(_) => return Err(validation_error!("", "bad-menu-key").into()),
+            Some(_) => return Err(validation_error!("", "bad-key-used").into()),
             None => {}
         }
         let mut reservation = request.reservation(front, id, who, None)?;

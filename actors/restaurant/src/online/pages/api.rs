@@ -4,13 +4,12 @@ mod orders;
 mod reservations;
 mod restaurants;
 
-use actix_web::HttpRequest;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use uuid::Uuid;
 use web::forms;
 use web::http_error::HttpError;
-use web::idempotency::{self, IdempotencyKey};
+use web::idempotency::RequestKey;
 use web::openapi::operation::OperationDoc;
 use web::rights::Role;
 use web::routes::GuardedRoute;
@@ -36,11 +35,12 @@ pub(super) fn routes() -> impl Iterator<Item = GuardedRoute> {
         get("/api/v1/online-orders", order, orders::list, "List a restaurant's online orders, newest first.")
             .documented(needs_store),
         post("/api/v1/online-orders", order, orders::place, "Order food from a restaurant.").documented(|operation| {
-            creates_once(operation);
+            needs_store(operation);
             operation.status("409", "The order comes to another total than was expected.");
             operation.status("503", "The restaurant takes no orders just now.");
         }),
         post("/api/v1/online-orders/quote", order, orders::quote, "Price an order without placing it.")
+            .repeatable()
             .documented(needs_store),
         get("/api/v1/online-orders/{id}", order, orders::read, "Read an online order."),
         post("/api/v1/online-orders/{id}/cancel", order, orders::cancel, "Cancel an online order.")
@@ -48,7 +48,7 @@ pub(super) fn routes() -> impl Iterator<Item = GuardedRoute> {
         get("/api/v1/reservations", book, reservations::list, "List a restaurant's reservations of one day.")
             .documented(needs_store),
         post("/api/v1/reservations", book, reservations::reserve, "Reserve a table.").documented(|operation| {
-            creates_once(operation);
+            needs_store(operation);
             operation.status("409", "The tables are reserved at that time.");
         }),
         get(
@@ -71,11 +71,6 @@ pub(super) fn routes() -> impl Iterator<Item = GuardedRoute> {
 fn needs_store(operation: &mut OperationDoc<'_>) {
     operation.status("404", "There is no such restaurant.");
     operation.status("422", "The request breaks a rule; nothing was changed.");
-}
-
-fn creates_once(operation: &mut OperationDoc<'_>) {
-    needs_store(operation);
-    operation.optional_header::<IdempotencyKey>(idempotency::HEADER);
 }
 
 /// One delivery service must not see the guests of another, so a token of the role `shop` sees only what it has made.
@@ -105,7 +100,6 @@ async fn named_storefront(page: &OnlinePage, store: &str) -> Result<Storefront, 
 }
 
 /// The same key leads to the same id, even after the head office has lost everything.
-fn new_id(page: &OnlinePage, request: &HttpRequest, store: &str, kind: &str) -> Result<Uuid, HttpError> {
-    let key = IdempotencyKey::of(request).map_err(|bad| HttpError::bad_request(bad.to_string()))?;
-    Ok(key.map_or_else(Uuid::now_v7, |key| version(&[kind, store, &page.principal.name, key.as_str()])))
+fn new_id(page: &OnlinePage, key: &RequestKey, store: &str, kind: &str) -> Uuid {
+    key.text().map_or_else(Uuid::now_v7, |key| version(&[kind, store, &page.principal.name, key]))
 }

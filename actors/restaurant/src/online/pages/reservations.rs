@@ -159,7 +159,7 @@ async fn render_day(
 
     let mut new = Section::new(page.tr("reservation-new"));
     let form = Form::post("", day_address(&front.store, day), vec![button("reserve", page.tr("reservation-book"))]);
-    new.forms.push(form.fields(fields(l10n, front, day)).hidden("token", Uuid::now_v7().to_string()));
+    new.forms.push(form.fields(fields(l10n, front, day)));
 
     let coming = parties
         .iter()
@@ -188,7 +188,7 @@ pub(super) async fn add(
     let page = &page.erase_right();
     let shown = ShownRestaurant::require(page, &query.store).await?;
     let front = &shown.front;
-    // The form has a token, so only one that is sent twice has the same id.
+    // Each form has an id, so only one that is sent twice gives the same reservation.
     let id = version(&(&front.store, &sent));
     let reserving = async {
         let request = read_form(&page.l10n, front, &fields(&page.l10n, front, NaiveDate::default()), &sent)?;

@@ -1,5 +1,6 @@
 //! Lists, reads, makes, posts and reverses stock documents for programs.
 
+use web::idempotency::RequestKey;
 use actix_web::HttpRequest;
 use actix_web::web::{Path, Query};
 use chrono::NaiveDate;
@@ -14,7 +15,7 @@ use web::page::Page;
 use web::page_layout::ROWS_SHOWN;
 use web::routes::api::JsonResponse;
 
-use super::request_key;
+use super::;
 use crate::documents::items;
 use crate::documents::queries::{self, StockDocumentSummary};
 use crate::pages::context::{StockContext, ViewQuery};
@@ -129,11 +130,10 @@ async fn answer(context: &StockContext, id: i64) -> PageResult<JsonResponse<Ente
 pub(super) async fn enter(
     page: Page<KeepStock, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
-    request: HttpRequest,
+    key: RequestKey,
     body: BufferedBody,
 ) -> PageResult<JsonResponse<EnteredDocument>> {
     let context = &StockContext::new(page.erase_right(), API_DOCUMENTS, view);
-    let key = request_key(context, &request, &body)?;
     let mut document = StockDocument { id: 0, version: 0, ..parse_json(body)? };
     if !context.stores().await?.contains(&document.store) {
         return Err(validation_error!("store", "bad-store", given = sheets::excerpt(&document.store)).into());
@@ -144,7 +144,7 @@ pub(super) async fn enter(
         visible(context, id).await?;
     }
     items::convert_lines(context.db(), &mut document, context.today()).await?;
-    let entered = context.stock().once(key, async |change| match document.state {
+    let entered = context.stock().once(&key, async |change| match document.state {
         DocumentState::Posted => Ok(change.enter(who, document, None).await?.id),
         _ => Ok(change.save_draft(who, document).await?.id),
     });
@@ -162,14 +162,12 @@ pub(super) async fn post(
     page: Page<KeepStock, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
     id: Path<i64>,
-    request: HttpRequest,
-    body: BufferedBody,
+    key: RequestKey,
 ) -> PageResult<JsonResponse<EnteredDocument>> {
     let context = &StockContext::new(page.erase_right(), API_DOCUMENTS, view);
-    let key = request_key(context, &request, &body)?;
     let StockDocument { id, version, .. } = own_document(context, *id).await?;
     let who = &context.principal.name;
-    context.stock().once(key, async |change| Ok(change.post_draft(who, id, version).await?.id)).await?;
+    context.stock().once(&key, async |change| Ok(change.post_draft(who, id, version).await?.id)).await?;
     answer(context, id).await
 }
 
@@ -177,13 +175,11 @@ pub(super) async fn reverse(
     page: Page<KeepStock, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
     id: Path<i64>,
-    request: HttpRequest,
-    body: BufferedBody,
+    key: RequestKey,
 ) -> PageResult<JsonResponse<EnteredDocument>> {
     let context = &StockContext::new(page.erase_right(), API_DOCUMENTS, view);
-    let key = request_key(context, &request, &body)?;
     let id = own_document(context, *id).await?.id;
     let who = &context.principal.name;
-    context.stock().once(key, async |change| change.reverse(who, id).await.map(|()| id)).await?;
+    context.stock().once(&key, async |change| change.reverse(who, id).await.map(|()| id)).await?;
     answer(context, id).await
 }

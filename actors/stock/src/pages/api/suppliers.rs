@@ -1,5 +1,6 @@
 //! Suppliers, their prices and their accounts for programs.
 
+use web::idempotency::RequestKey;
 use actix_web::HttpRequest;
 use actix_web::web::{Path, Query};
 use chrono::NaiveDate;
@@ -11,7 +12,7 @@ use web::forms::lenient::Lenient;
 use web::page::Page;
 use web::routes::api::{EmptyObject, JsonResponse};
 
-use super::{SUPPLIERS, request_key};
+use super::{SUPPLIERS};
 use crate::debts::reading::{self, DebtEntry};
 use crate::offers::{self, OfferTerms};
 use crate::pages::context::{StockContext, ViewQuery, parse_day};
@@ -134,13 +135,12 @@ pub(super) async fn list(
 pub(super) async fn add(
     page: Page<ManageStock, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
-    request: HttpRequest,
+    key: RequestKey,
     body: BufferedBody,
 ) -> PageResult<JsonResponse<Supplier>> {
     let context = &StockContext::new(page.erase_right(), SUPPLIERS, view);
-    let key = request_key(context, &request, &body)?;
     let supplier = Supplier { id: String::new(), ..parse_json(body)? };
-    let id = context.stock().once(key, async |change| change.put_supplier(supplier).await).await?;
+    let id = context.stock().once(&key, async |change| change.put_supplier(supplier).await).await?;
     let stored = suppliers::get(context.db(), &id.to_string()).await?;
     note_in_trail(context, &stored);
     Ok(json_response(&stored))
@@ -211,14 +211,13 @@ pub(super) async fn enter(
     page: Page<ManageStock, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
     supplier: Path<String>,
-    request: HttpRequest,
+    key: RequestKey,
     body: BufferedBody,
 ) -> PageResult<JsonResponse<EntryId>> {
     let context = &StockContext::new(page.erase_right(), SUPPLIERS, view);
-    let key = request_key(context, &request, &body)?;
     let entry = parse_json(body)?;
     let who = &context.principal.name;
-    let id = context.stock().once(key, async |change| change.enter_debt(who, &supplier, entry).await).await?;
+    let id = context.stock().once(&key, async |change| change.enter_debt(who, &supplier, entry).await).await?;
     Ok(json_response(&EntryId { id }))
 }
 

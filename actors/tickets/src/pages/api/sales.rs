@@ -32,7 +32,7 @@ pub(super) fn routes() -> [GuardedRoute; 3] {
         get("/api/v1/tickets/sales/{id}", None, sale, "The tickets of a sale as they are now."),
         post("/api/v1/tickets/sales/{id}/returns", None, take_back, "Return tickets by their terms."),
     ];
-    routes.map(|route| route.documented(for_agents_only))
+    routes.map(|route| route.documented(for_agents_only).repeatable())
 }
 
 fn for_agents_only(operation: &mut OperationDoc<'_>) {

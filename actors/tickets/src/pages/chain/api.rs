@@ -8,13 +8,12 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use web::body::Json;
 use web::http_error::HttpError;
-use web::idempotency::{self, IdempotencyKey};
+use web::idempotency::RequestKey;
 use web::openapi::operation::OperationDoc;
 use web::routes::GuardedRoute;
 use web::routes::api::{EmptyObject, JsonResponse, JsonResult, get, post, put};
 
-use super::{BookerPage, author, file_of, files, planner};
-use crate::chain::book::{KeyedProgrammeRequest, ProgrammeAuthor};
+use super::{BookerPage, file_of, files, planner};
 use crate::chain::content::{ChainProgramme, VenueMembership};
 use crate::chain::file::{PlanningRecord, PlanningRequest};
 use crate::chain::wire::{PlanningOutcome, VenueRefusal};
@@ -32,16 +31,12 @@ pub(super) fn routes() -> Vec<GuardedRoute> {
     let right = Some(ManageTickets);
     vec![
         get(PROGRAMME, right, read_programme, "Read the chain's shows and prices.").for_stores(),
-        put(PROGRAMME, right, put_programme, "Replace the chain's shows and prices.").documented(document_key),
+        put(PROGRAMME, right, put_programme, "Replace the chain's shows and prices."),
         get("/api/v1/programme/venues", right, list_venues, "List the venues and their halls.").for_stores(),
         get(VENUE, right, read_venue, "Read a venue's sessions and the last orders to it.").for_stores(),
-        put(VENUE, right, put_membership, "Choose what a venue takes from the programme.").documented(document_key),
-        post(ORDERS, right, order, "Have a venue plan or change sessions.").documented(document_key).for_stores(),
+        put(VENUE, right, put_membership, "Choose what a venue takes from the programme."),
+        post(ORDERS, right, order, "Have a venue plan or change sessions.").for_stores(),
     ]
-}
-
-fn document_key(operation: &mut OperationDoc<'_>) {
-    operation.optional_header::<IdempotencyKey>(idempotency::HEADER);
 }
 
 #[derive(Deserialize, JsonSchema)]
@@ -106,29 +101,14 @@ struct AcceptedOrder {
     outcome: Option<PlanningOutcome>,
 }
 
-fn keyed<'a>(
-    page: &'a BookerPage,
-    request: &HttpRequest,
-    body: &impl Serialize,
-) -> Result<ProgrammeAuthor<'a>, HttpError> {
-    let key = IdempotencyKey::of(request).map_err(|bad| HttpError::bad_request(bad.to_string()))?;
-    let request = key.map(|key| KeyedProgrammeRequest {
-        key: Uuid::new_v5(&Uuid::NAMESPACE_OID, format!("{} {}", key.as_str(), page.principal.name).as_bytes()),
-        digest: crate::digest(&(request.path(), body)),
-    });
-    Ok(ProgrammeAuthor { request, ..author(page) })
-}
-
 async fn read_programme(page: BookerPage) -> JsonResult<ChainProgramme> {
     Ok(JsonResponse::ok(&page.programme().await.map_err(HttpError::internal)?))
 }
 
 async fn put_programme(
     page: BookerPage,
-    request: HttpRequest,
     Json(programme): Json<ChainProgramme>,
 ) -> JsonResult<ChainProgramme> {
-    let author = keyed(&page, &request, &programme)?;
     let tax = program::taxes::read_tax_rules(&page.database.reader, None).await.map_err(HttpError::internal)?;
     let replace = |_| {
         for id in programme.shows.iter().filter_map(|show| show.tax_class.as_ref()) {
@@ -136,7 +116,7 @@ async fn put_programme(
         }
         Ok(programme.into())
     };
-    page.edit(author, replace).await.map_err(|error| error.refusal(&page.l10n))?;
+    page.edit(&page.principal.name, replace).await.map_err(|error| error.refusal(&page.l10n))?;
     read_programme(page).await
 }
 
@@ -165,12 +145,10 @@ async fn read_venue(page: BookerPage, path: Path<VenuePath>) -> JsonResult<Venue
 async fn put_membership(
     page: BookerPage,
     path: Path<VenuePath>,
-    request: HttpRequest,
     Json(membership): Json<VenueMembership>,
 ) -> JsonResult<EmptyObject> {
     file_of(&page, &path.store).await?;
-    let author = keyed(&page, &request, &membership)?;
-    page.set_membership(author, &path.store, membership).await.map_err(|error| error.refusal(&page.l10n))?;
+    page.set_membership(&page.principal.name, &path.store, membership).await.map_err(|error| error.refusal(&page.l10n))?;
     Ok(JsonResponse::ok(&EmptyObject {}))
 }
 
@@ -178,15 +156,18 @@ async fn order(
     page: BookerPage,
     path: Path<VenuePath>,
     request: HttpRequest,
+    key: RequestKey,
     Json(change): Json<ScheduleChange>,
 ) -> JsonResult<AcceptedOrder> {
     file_of(&page, &path.store).await?;
-    let author = keyed(&page, &request, &change)?;
     // The id follows from the request, so the venue knows a repeat even if a restored head office does not.
-    let id =
-        author.request.map_or_else(Uuid::now_v7, |request| Uuid::new_v5(&request.key, &request.digest.to_be_bytes()));
+    let who = &page.principal.name;
+    let id = key.text().map_or_else(Uuid::now_v7, |key| {
+        let own_key = Uuid::new_v5(&Uuid::NAMESPACE_OID, format!("{key} {who}").as_bytes());
+        Uuid::new_v5(&own_key, &crate::digest(&(request.path(), &change)).to_be_bytes())
+    });
     let requests = [PlanningRequest { id, store: path.into_inner().store, change }];
-    page.order(author, &requests).await.map_err(|error| error.refusal(&page.l10n))?;
+    page.order(who, key.request(), &requests).await.map_err(|error| error.refusal(&page.l10n))?;
     let outcome = planner::outcomes(&page, &requests).await?.and_then(|mut outcomes| outcomes.pop());
     Ok(JsonResponse::ok(&AcceptedOrder { id, outcome }))
 }

@@ -11,7 +11,7 @@ use web::page_layout::{Flash, PageLayout, Section, redirect};
 
 use super::planner::VenuePlanner;
 use super::venues::follows_text;
-use super::{MEMBERSHIP, PATH, address, author};
+use super::{MEMBERSHIP, PATH, address};
 use crate::chain::content::{ChainProgramme, FollowedPart, VenueMembership};
 use crate::chain::merge::{differing_names, has_zone};
 use crate::setup::VenueSetup;
@@ -61,7 +61,7 @@ async fn adopt(VenuePlanner { page, store, .. }: &VenuePlanner) -> Result<(), Ht
         require!(before == VenueSetup::default(), "", "bad-chain-not-empty");
         Ok(VenueSetup::clone(&venue.setup))
     };
-    page.edit(author(page), copy).await.map_err(|error| error.refusal(&page.l10n))
+    page.edit(&page.principal.name, copy).await.map_err(|error| error.refusal(&page.l10n))
 }
 
 async fn save(planner: &VenuePlanner, sent: &FormData) -> Result<(), HttpError> {
@@ -75,7 +75,7 @@ async fn save(planner: &VenuePlanner, sent: &FormData) -> Result<(), HttpError> 
         PARTS.into_iter().find(|part| <&str>::from(part) == typed).ok_or_else(unknown)?
     };
     let membership = VenueMembership { follows, replaces: texts(sent, "replaces").map(str::to_owned).collect() };
-    page.set_membership(author(page), &planner.store, membership).await.map_err(|error| error.refusal(&page.l10n))
+    page.set_membership(&page.principal.name, &planner.store, membership).await.map_err(|error| error.refusal(&page.l10n))
 }
 
 pub(super) async fn act(planner: VenuePlanner, FormBody(sent): FormBody<FormData>) -> HttpResult {

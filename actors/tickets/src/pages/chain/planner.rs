@@ -17,7 +17,7 @@ use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{PageLayout, redirect};
 use web::texts::Localizer;
 
-use super::{BookerPage, CALENDAR, PATH, REFUSALS, WEEK, address, author, file_of, files, venues};
+use super::{BookerPage, CALENDAR, PATH, REFUSALS, WEEK, address, file_of, files, venues};
 use crate::VenueTime;
 use crate::chain::file::{PlanningRequest, VenueFile};
 use crate::chain::wire::PlanningOutcome;
@@ -152,7 +152,7 @@ impl ScheduleDesk for VenuePlanner {
     async fn carry_out(&self, change: ScheduleChange, sent: &FormData) -> Result<DeskAnswer, HttpError> {
         let page = &self.page;
         let requests = self.requests(change, sent).await?;
-        page.order(author(page), &requests).await.map_err(|error| error.refusal(&page.l10n))?;
+        page.order(&page.principal.name, None, &requests).await.map_err(|error| error.refusal(&page.l10n))?;
         match outcomes(page, &requests).await?.as_deref() {
             Some([PlanningOutcome { refusal: Some(refusal), .. }]) => {
                 page.note_refusals(&self.store, &[requests[0].id]).await.map_err(HttpError::internal)?;

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use web::body::Json;
 use web::http_error::HttpError;
-use web::idempotency::{self, BadIdempotencyKey, IdempotencyKey};
+use web::idempotency::RequestKey;
 use web::page::Page;
 use web::routes::GuardedRoute;
 use web::routes::api::{JsonResponse, JsonResult, get, post};
@@ -36,7 +36,7 @@ pub(super) fn routes() -> Vec<GuardedRoute> {
         get(ORDERS, view, list, "List the orders of the online ticket shop, the newest first.").for_stores(),
         get(ORDER, view, read, "Read an order with its tickets and refunds.").for_stores(),
         post(REFUNDS, Some(ServeOnlineBuyers), refund, "Refund tickets. Repeat it to learn how it has ended.")
-            .documented(|operation| operation.required_header::<IdempotencyKey>(idempotency::HEADER))
+            .documented(|operation| operation.requires_key())
             .for_stores(),
     ]
 }
@@ -135,20 +135,19 @@ async fn read(page: ViewerPage, path: Path<PurchasePath>) -> JsonResult<Purchase
 async fn refund(
     page: Page<ServeOnlineBuyers, TicketShop>,
     path: Path<PurchasePath>,
-    request: HttpRequest,
+    key: RequestKey,
     Json(new): Json<NewOnlineRefund>,
 ) -> JsonResult<OnlineRefund> {
     let page = page.erase_right();
     let purchase = listing::find(&page, &path).await?;
-    let key = IdempotencyKey::of(&request).and_then(|key| key.ok_or(BadIdempotencyKey));
-    let key = key.map_err(|bad| HttpError::bad_request(bad.to_string()))?;
+    let key = key.required()?;
     let index_of = |number: &String| {
         let index = purchase.tickets.iter().position(|bought| ticket_number(bought).as_ref() == Some(number));
         index.ok_or_else(|| HttpError::against_rules(page.tr("office-other-ticket")))
     };
     let by = page.principal.name.clone();
     let wish = RefundWish {
-        id: Uuid::new_v5(&Uuid::NAMESPACE_OID, format!("{} {by}", key.as_str()).as_bytes()),
+        id: Uuid::new_v5(&Uuid::NAMESPACE_OID, format!("{key} {by}").as_bytes()),
         tickets: new.tickets.iter().map(index_of).collect::<Result<_, _>>()?,
         basis: if new.in_full {
             RefundBasis::Full

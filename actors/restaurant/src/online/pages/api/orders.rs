@@ -1,6 +1,6 @@
 //! Programs price, place, follow and cancel online orders here.
 
-use actix_web::HttpRequest;
+use web::idempotency::RequestKey;
 use actix_web::web::{Path, Query};
 use domain::money::Money;
 use schemars::JsonSchema;
@@ -72,12 +72,12 @@ pub(super) async fn quote(page: OrderingPage, body: Json<OnlineOrderRequest>) ->
 
 pub(super) async fn place(
     page: OrderingPage,
-    request: HttpRequest,
+    key: RequestKey,
     body: Json<OnlineOrderRequest>,
 ) -> JsonResult<OnlineOrderView> {
     let page = &page.erase_right();
     let front = named_storefront(page, &body.store).await?;
-    let id = new_id(page, &request, &front.store, "order")?;
+    let id = new_id(page, &key, &front.store, "order");
     let record = page.place(&front, id, &page.principal.name, &body).await.map_err(|error| refusal(page, error))?;
     Ok(JsonResponse::ok(&record.view(&page.l10n)))
 }

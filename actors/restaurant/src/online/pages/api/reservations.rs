@@ -1,6 +1,6 @@
 //! Programs find free tables, and make and change reservations here.
 
-use actix_web::HttpRequest;
+use web::idempotency::RequestKey;
 use actix_web::web::{Path, Query};
 use chrono::{DateTime, FixedOffset, NaiveDate};
 use schemars::JsonSchema;
@@ -74,12 +74,12 @@ pub(super) async fn free_tables(page: TableBookPage, query: Query<FreeTablesQuer
 
 pub(super) async fn reserve(
     page: TableBookPage,
-    request: HttpRequest,
+    key: RequestKey,
     body: Json<TableReservationRequest>,
 ) -> JsonResult<TableReservation> {
     let page = &page.erase_right();
     let front = named_storefront(page, &body.store).await?;
-    let id = new_id(page, &request, &front.store, "reservation")?;
+    let id = new_id(page, &key, &front.store, "reservation");
     let party = page.reserve(&page.principal.name, &front, id, &body).await.map_err(|error| refusal(page, error))?;
     Ok(JsonResponse::ok(&party))
 }
