@@ -49,16 +49,20 @@ pub fn all() -> Vec<Feature<HqDeps>> {
     vec![
         Feature::after_links(backoffice::RECOVERY, trade).commands::<TradeCommand>(),
         Feature::new(backoffice::CORRECTIONS_RECOVERY, day_corrections),
-        Feature::new(receipts::RECOVERY, managing::receipts),
+        Feature::new(receipts::RECOVERY, |context, _| receipts::register(context, till::receipt_text::plain)),
         Feature::after_links(business::RECOVERY, crate::estate::register),
         Feature::new(dataserver::RECOVERY, catalogue).commands::<OfficeCatalogueCommand>(),
-        Feature::new(restaurant::chain::RECOVERY, managing::chain_menu),
+        Feature::new(restaurant::chain::RECOVERY, |context, deps: &HqDeps| {
+            restaurant::chain::register(context, deps.published.clone())
+        }),
         Feature::new(promotions::RECOVERY, |context, deps: &HqDeps| {
             promotions::register(context, deps.published.clone())
         })
         .commands::<promotions::commands::PromotionsCommand>(),
         Feature::new(stock::RECOVERY, stock_ledger).commands::<stock::commands::StockCommand>(),
-        Feature::new(orders::RECOVERY, managing::customer_orders),
+        Feature::new(orders::RECOVERY, |context, _| {
+            orders::register(context, |db, store, items| stock::on_hand(db, store, items).boxed())
+        }),
         Feature::new(restaurant::reports::receiving::RECOVERY, crate::restaurant_losses::register),
         Feature::new(tickets::reports::hand_in::OFFICE_RECOVERY, |context, _| {
             tickets::reports::hand_in::register_at_office(context)
@@ -85,7 +89,7 @@ pub fn all() -> Vec<Feature<HqDeps>> {
             .rights(crate::rights::all()),
         Feature::new(backups::RECOVERY, backups).section::<backups::schedule::BackupSchedule>("backup"),
         // It stands behind a single café's own pages, so that a waiter who signs in still lands on the tables.
-        Feature::new(restaurant::online::office::RECOVERY, managing::online_orders),
+        Feature::new(restaurant::online::office::RECOVERY, |context, _| restaurant::online::office::register(context)),
         Feature::new(tickets::chain::RECOVERY, |context, _| tickets::chain::register_at_office(context)),
     ]
 }
@@ -192,13 +196,10 @@ fn stock_ledger(context: &mut NodeContext, deps: &HqDeps) -> Registration {
         let catalogue = catalogue.clone();
         async move { catalogue.put_items_of(&principal, items).await }.boxed_local()
     };
-    let messenger = managing::StockMessenger::of(context, deps);
     let ports = stock::ports::StockPorts {
         draft_prices: Arc::new(draft_prices),
         add_items: Arc::new(add_items),
         commerceml: commerceml::stock_documents,
-        watcher: messenger.clone(),
-        mail: messenger,
         reservations: Arc::new(managing::OrderReservations),
     };
     stock::register(context, ports, deps.settings.does(ProcessRole::Ingest))

@@ -15,12 +15,11 @@ use restaurant::reports::receiving::{self, BookLosses, OrderLoss};
 use stock::Stock;
 use stock::waste::{WastedDishes, WastedItem};
 
-use crate::managing::StockMessenger;
 use crate::tree::HqDeps;
 
-pub(crate) fn register(context: &mut NodeContext, deps: &HqDeps) -> Registration {
+pub(crate) fn register(context: &mut NodeContext, _: &HqDeps) -> Registration {
     let database = context.database.clone();
-    let stock = Stock::new(database.clone(), context.clock.clone()).watched_by(StockMessenger::of(context, deps));
+    let stock = Stock::new(database.clone(), context.clock.clone()).publishing_to(context.events.clone());
     let book_losses: BookLosses =
         Arc::new(move |store, losses| book(database.clone(), stock.clone(), store, losses).boxed_local());
     receiving::register(context, book_losses)

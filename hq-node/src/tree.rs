@@ -35,7 +35,7 @@ use dataserver::import::records::RecordImporter;
 use db::database::Database;
 use db::partitions::PartitionShare;
 use link::admit::Admit;
-use link::apply::{Peer, PeerRole};
+use link::apply::{DocumentPipeline, Peer, PeerRole};
 use link::datasets::table::TableDatasets;
 use link::downlinks::{DownlinkSettings, Downlinks};
 use link::intake::{DocumentIntake, GroupIntake};
@@ -47,7 +47,9 @@ use processing::ledger_writer::LedgerHandle;
 use processing::machine::root::Root;
 use processing::root_client::AccountsSyncRpc;
 use program::directory::DirectoryCache;
+use program::events::EventPublisher;
 use program::feature::{Feature, NodeContext, housekeeping};
+use program::mail::Mailer;
 use program::recovery::{self, RestoreSteps, TrailWriter};
 use program::storage::StorageCheck;
 use runtime::clock::Clock;
@@ -161,10 +163,13 @@ pub async fn tree(
         directory,
         datasets,
         datasets_changed: Notifier::new(),
-        apply: Arc::new(TradeLedger::new(false).tells_last_zone(deps.last_zone.clone())),
+        apply: DocumentPipeline::new(TradeLedger::new(false).tells_last_zone(deps.last_zone.clone())),
+        events: EventPublisher::default(),
+        mailer: Mailer::default(),
         requests: TradeAnswers::new(database.clone(), clock.clone()).into_router(),
         clock,
     };
+    crate::managing::open_queues(&mut context, &deps);
 
     let http = web::server::register(&mut context.tree);
     recovery::datasets::take_part(&context, &SERVER_DATASETS, deps.published.clone());
@@ -187,7 +192,7 @@ fn links(
     intake_pool: &Database,
     admit: Arc<dyn Admit>,
 ) -> ChildRef<Downlinks> {
-    let local = GroupIntake::start(intake_pool.clone(), context.apply.clone(), context.partitions.clone());
+    let local = GroupIntake::start(intake_pool.clone(), Arc::new(context.apply.clone()), context.partitions.clone());
     let intake: Arc<dyn DocumentIntake> = match &deps.cluster {
         Some(cluster) => Arc::new(processes(context, deps, cluster, local, intake_pool)),
         None => Arc::new(local),
@@ -248,7 +253,7 @@ fn processes(
 
     let mut courier = Courier::new(cluster.clone(), database.clone(), intake);
     if deps.settings.does(ProcessRole::Ingest) {
-        let unfenced = GroupIntake::start(intake_pool.clone(), apply.clone(), PartitionShare::always_whole());
+        let unfenced = GroupIntake::start(intake_pool.clone(), Arc::new(apply.clone()), PartitionShare::always_whole());
         courier = courier.with_bypass(unfenced);
     }
     let answers = ResponseRouter(courier.clone());

@@ -135,6 +135,7 @@ impl MigratorTrait for ServerMigrator {
             trade::m20270103_doubted_receipts::Migration::boxed(),
             trade::m20270104_salvaged_receipts::Migration::boxed(),
             shared::m20270104_request_keys::Migration::boxed(),
+            shared::m20270104_folded_searches::Migration::boxed(),
         ]
     }
 }

@@ -2,6 +2,7 @@
 
 pub(crate) mod m20261227_guards;
 pub(crate) mod m20261231_change_packs;
+pub(crate) mod m20270104_folded_searches;
 pub(crate) mod m20270104_request_keys;
 
 pub mod change_log;

@@ -6,6 +6,7 @@ mod devices;
 mod levels;
 mod links;
 mod manifests;
+mod one_way;
 mod papers;
 mod readability;
 mod releases;

@@ -38,7 +38,9 @@ use messages::v1::receipt::Receipt;
 use messages::v1::settings::EntryLimits;
 use messages::v1::till::TillCommand;
 use messages::v1::view::{TillMode, TillView};
+use sheets::cell::DateOrder;
 use tui::entry::InputLine;
+use tui::formats::ScreenFormats;
 use tui::input::{ScreenEffect, ScreenInput};
 use tui::key::{KeyCode, KeyEvent, KeyEventKind};
 use tui::navigation::by_digit;
@@ -117,6 +119,7 @@ pub struct Screen {
     chosen_item: Option<ItemCode>,
     /// The lock screen has been given its operator's number.
     lock_seen: bool,
+    date_order: DateOrder,
     /// The keys come from a script, which cannot read: see [`Screen::scripted`].
     scripted: bool,
 }
@@ -204,6 +207,9 @@ impl Screen {
             self.sign_on = FormDialog::new(kind);
         }
 
+        // A script types its days first, as it did before there were countries.
+        let formats = ScreenFormats::new(self.language).at(&view.place).formats().filter(|_| !self.scripted);
+        self.date_order = DateOrder::of_country(formats);
         // After a crash the customer may still be waiting for the change.
         if !self.started && view.version > 0 && !self.scripted {
             self.started = true;

@@ -8,7 +8,9 @@ use std::sync::LazyLock;
 use domain::quantity::{Quantity, Unit};
 use domain::reason::{Reason, ReasonKind};
 use domain::sale_error::ErrorDetails;
+use domain::text::shortened;
 use messages::v1::view::PlaceShown;
+use sheets::cell::DateOrder;
 use tui::formats::ScreenFormats;
 use web::texts::{FluentValue, Language, Localizer, Texts as Files};
 
@@ -111,12 +113,16 @@ impl ScreenTexts {
         };
         match &refusal.subject {
             Some(subject) if !sentence.contains(subject.as_str()) => {
-                let excerpt: String = subject.chars().take(SUBJECT_CHARS_MAX).collect();
-                let ellipsis = if excerpt.len() < subject.len() { "…" } else { "" };
-                format!("{excerpt}{ellipsis}: {sentence}")
+                format!("{}: {sentence}", shortened(subject, SUBJECT_CHARS_MAX))
             }
             _ => sentence,
         }
+    }
+
+    /// Says how a day is typed in the till's country.
+    pub fn date_pattern(&self) -> String {
+        let is_month_first = DateOrder::of_country(self.formats.formats()) == DateOrder::MonthFirst;
+        self.tr(if is_month_first { "date-month-first" } else { "date-day-first" })
     }
 
     fn refusal_by_code(&self, refusal: &UnreadError) -> Option<String> {
@@ -138,6 +144,7 @@ impl ScreenTexts {
             ("percent", self.percent(number.unwrap_or_default()).into()),
             ("amount", amount.into()),
             ("name", name.clone().unwrap_or_default().into()),
+            ("pattern", self.date_pattern().into()),
         ];
         let key = format!("refusal-{}", refusal.code.replace('_', "-"));
         self.touch_text(&key, args.clone()).or_else(|| self.words().find_with(&key, args))

@@ -2,7 +2,7 @@
 
 use domain::barcode;
 use domain::ids::StoreId;
-use domain::item::search_form;
+use domain::search::SearchText;
 use link::datasets::encoded::{self, LiveDatasetRow};
 use link::datasets::read::by_keys;
 use messages::codec::{from_body, to_body};
@@ -43,7 +43,7 @@ pub async fn items(
     limit: usize,
 ) -> Result<ItemPage, DbErr> {
     let limit = limit.clamp(1, PAGE_ROWS_MAX);
-    let search_text = search_form(name_part);
+    let search_text = SearchText::new(name_part);
     let as_barcode = name_part.split_whitespace().collect::<String>();
     if after.is_none() && as_barcode.bytes().filter(u8::is_ascii_digit).count() >= BARCODE_DIGITS_MIN {
         let mut items = with_barcode(db, &as_barcode).await?;
@@ -63,7 +63,7 @@ pub async fn items(
         searched += rows.len() as u64;
         for row in rows {
             let item: Item = decode(ITEMS, &row)?;
-            if search_text.is_empty() || search_form(&item.name).contains(&search_text) {
+            if search_text.is_empty() || search_text.matches(&item.name) {
                 if page.items.len() == limit {
                     page.next_after = last_code;
                     return Ok(page);

@@ -16,6 +16,7 @@ use domain::barcode;
 use domain::item::variant::{ItemFacet, VARIANTS_MAX, sort_variants};
 use domain::money::Price;
 use domain::promotion::PromotionGoods;
+use domain::search::{SearchText, in_alphabet_order, sort_key};
 use indexmap::IndexMap;
 use link::datasets::{DatasetRow, encoded};
 use memchr::memmem::Finder;
@@ -23,7 +24,7 @@ use messages::codec::from_body;
 use messages::v1::catalogue::{ITEMS, Item};
 use sea_orm::{DatabaseConnection, DbErr};
 use tokio::sync::{Mutex, OwnedMutexGuard};
-use web::contributions::{ItemSubset, SearchText};
+use web::contributions::ItemSubset;
 use web::table::SortDirection;
 
 pub use self::facets::{FacetCount, ProductMatches};
@@ -240,7 +241,7 @@ impl IndexContents {
     }
 
     fn new_entry(&mut self, item: &Item) -> IndexEntry {
-        let mut text = SearchText::fold(&item.name);
+        let mut text = sort_key(&item.name);
         let name_bytes = text.len() as u32;
         let name_start =
             u64::from_be_bytes(std::array::from_fn(|index| text.as_bytes().get(index).copied().unwrap_or(0)));
@@ -248,7 +249,7 @@ impl IndexContents {
         let mut codes_signature = 0;
         text.push('\n');
         for code in [&item.code.0].into_iter().chain(item.all_barcodes()) {
-            let code = SearchText::fold(code);
+            let code = sort_key(code);
             codes_signature |= signature::of_code(&code);
             text.push_str(&code);
             text.push('\n');
@@ -324,16 +325,17 @@ struct ItemMatcher<'a> {
 impl ItemMatcher<'_> {
     fn new(selection: &ItemSelection) -> ItemMatcher<'_> {
         let text = SearchText::new(&selection.text);
-        let mut codes = barcode::spellings(&text.words().concat());
-        codes.push(text.words().join(" "));
+        let words = Vec::from_iter(text.words().iter().map(|word| in_alphabet_order(word)));
+        let mut codes = barcode::spellings(&words.concat());
+        codes.push(sort_key(text.as_str()));
         codes.retain(|code| !code.is_empty());
         codes.sort();
         codes.dedup();
         ItemMatcher {
             selection,
-            words_signature: text.words().iter().fold(0, |bits, word| bits | signature::of_text(word)),
+            words_signature: words.iter().fold(0, |bits, word| bits | signature::of_text(word)),
             codes_signature: codes.iter().fold(0, |bits, code| bits | signature::of_code(code)),
-            words: text.words().iter().map(|word| Finder::new(word).into_owned()).collect(),
+            words: words.iter().map(|word| Finder::new(word).into_owned()).collect(),
             codes: codes.iter().map(|code| Finder::new(&format!("\n{code}\n")).into_owned()).collect(),
         }
     }

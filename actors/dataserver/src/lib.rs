@@ -18,6 +18,7 @@
 
 pub mod browse;
 pub mod commands;
+mod events;
 pub mod export;
 pub mod import;
 pub mod invalid;

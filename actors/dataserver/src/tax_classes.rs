@@ -1,8 +1,9 @@
 //! The chain's tax classes, as items refer to them.
 
-use domain::item::{Item, search_form};
+use domain::item::Item;
 use domain::receipt::PriceVat;
 use domain::tax::{TaxClass, TaxClassId};
+use domain::text::name_form;
 use domain::validation::ValidationError;
 use domain::validation_error;
 use domain::vat::VatRate;
@@ -33,7 +34,7 @@ impl TaxClasses {
 
     /// The class with this id, or else with this name in any case.
     pub(crate) fn named(&self, text: &str) -> Result<&TaxClass, ValidationError> {
-        let by_name = || self.classes.iter().find(|class| search_form(&class.name) == search_form(text));
+        let by_name = || self.classes.iter().find(|class| name_form(&class.name) == name_form(text));
         self.classes.iter().find(|class| class.id.0 == text).or_else(by_name).ok_or_else(|| self.unknown_class(text))
     }
 

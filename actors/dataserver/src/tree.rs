@@ -7,6 +7,7 @@ use std::time::Duration;
 use db::database::Database;
 use imports::ImportReport;
 use link::notifier::Notifier;
+use program::events::follow_dataset;
 use program::feature::NodeContext;
 use runtime::clock::Clock;
 use runtime::node::{ChildRef, Tree};
@@ -15,6 +16,7 @@ use runtime::spec::{ChildSpec, Overflow, Strategy};
 use tokio::sync::watch;
 use web::site::Pages;
 
+use crate::events::ItemsChanged;
 use crate::import::headings::ITEM_FILE;
 use crate::import::records::RecordImporter;
 use crate::item_index::ItemIndex;
@@ -33,6 +35,8 @@ pub fn register(context: &mut NodeContext, published: Notifier, items_in_use: It
     let bell = Arc::new(move || bells.iter().for_each(Notifier::notify));
     let importer = add_publisher(&mut context.tree, &context.database, &context.clock, bell, Some(items_in_use));
     add_due_prices(&mut context.tree, &importer);
+    let events = follow_dataset::<ItemsChanged>(context, "catalogue/events");
+    context.tree.child(events);
     let change = PublisherHandle::of(&importer.publisher);
     let imports = importer.ports.imports.subscribe();
     let reader = context.database.reader.clone();

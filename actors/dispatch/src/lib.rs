@@ -16,6 +16,7 @@ mod outbox;
 mod pack_sender;
 mod packs;
 mod pages;
+mod queues;
 mod recent_packs;
 mod roster;
 pub mod saved;
@@ -35,7 +36,7 @@ use runtime::periodic_task::PeriodicTask;
 use runtime::spec::Strategy;
 use web::texts::Texts;
 
-pub use outbox::{AlarmNotification, DeliveryQueue, MailedFile};
+pub use outbox::{AlarmNotification, DeliveryQueue};
 use saved::{ReportSource, SavedReports};
 
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
@@ -83,7 +84,7 @@ pub fn register(
     works: bool,
 ) -> Registration {
     outbox.channels.of_file.check()?;
-    context.apply = trade::watching(&outbox, context.apply.clone());
+    context.apply.add(Arc::new(outbox.clone()));
     let saved = SavedReports {
         outbox: outbox.clone(),
         reports,

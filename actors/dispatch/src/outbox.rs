@@ -5,18 +5,17 @@ use std::sync::Arc;
 
 use db::database::Database;
 use db::partitions::PartitionShare;
-use db::{QueryExt, RawSql, SelectExt};
+use db::{QueryExt, RawSql};
 use futures_util::future::join_all;
 use lettre::Message;
 use lettre::message::header::ContentType;
 use lettre::message::{Attachment, Mailbox, MultiPart, SinglePart};
 use migrations::dispatch::delivery;
 use program::feature::NodeContext;
+use program::mail::MailedFile;
 use runtime::clock::{ClockGuard, TrustedTime};
 use sea_orm::sea_query::Expr;
-use sea_orm::{
-    ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect,
-};
+use sea_orm::{DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect};
 use serde_json::Value;
 use uuid::Uuid;
 use web::http_error::HttpError;
@@ -25,17 +24,15 @@ use web::texts::{Language, Localizer};
 use crate::book::ChannelBook;
 use crate::channel::{DeliveryChannel, MAIL, with_ascii_domain};
 use crate::events::{WebhookEvent, counted_subject};
-use crate::packs::{self, EventOfStore, PackQueue, PackedData, PackedEvent};
+use crate::now_ms;
+use crate::packs::PackQueue;
 use crate::recent_packs::RecentPacks;
 use crate::sender::FAILED;
 use crate::settings::{AlarmRecipient, Webhook};
-use crate::{TEXTS, now_ms};
 
 const RETENTION_MS: i64 = 7 * 86_400_000;
 /// RFC 5321 sets this limit.
 const ADDRESS_BYTES_MAX: usize = 254;
-/// With this many mails unsent, no more are taken from people and programs. Alarms and reports still are.
-const WAITING_MAX: u64 = 10_000;
 /// Mail servers commonly refuse more, once it is encoded.
 const ATTACHED_BYTES_MAX: usize = 15_000_000;
 const DELIVERIES_LISTED_MAX: u64 = 200;
@@ -62,21 +59,13 @@ pub struct AlarmNotification {
     pub data: Value,
 }
 
-pub struct MailedFile {
-    pub name: String,
-    pub content_type: &'static str,
-    pub bytes: Vec<u8>,
-}
-
-impl MailedFile {
-    /// It refuses a file that mail servers would not take.
-    pub(crate) fn into_part(self, l10n: &Localizer) -> Result<SinglePart, HttpError> {
-        if self.bytes.len() > ATTACHED_BYTES_MAX {
-            return Err(HttpError::too_large(l10n.tr("too-large-for-mail")));
-        }
-        let content_type = ContentType::parse(self.content_type).map_err(HttpError::internal)?;
-        Ok(Attachment::new(self.name).body(self.bytes, content_type))
+/// It refuses a file that mail servers would not take.
+pub(crate) fn attachment(l10n: &Localizer, file: MailedFile) -> Result<SinglePart, HttpError> {
+    if file.bytes.len() > ATTACHED_BYTES_MAX {
+        return Err(HttpError::too_large(l10n.tr("too-large-for-mail")));
     }
+    let content_type = ContentType::parse(file.content_type).map_err(HttpError::internal)?;
+    Ok(Attachment::new(file.name).body(file.bytes, content_type))
 }
 
 /// A finished mail, or the body of a call.
@@ -144,8 +133,7 @@ pub(crate) fn parse_address(l10n: &Localizer, text: &str) -> Result<Mailbox, Htt
     {
         return Ok(Mailbox::new(None, address));
     }
-    let excerpt: String = text.chars().take(80).collect();
-    Err(HttpError::against_rules(l10n.tr_with("not-an-address", [("given", excerpt.into())])))
+    Err(HttpError::against_rules(l10n.tr_with("not-an-address", [("given", sheets::excerpt(text).into())])))
 }
 
 impl DeliveryQueue {
@@ -159,7 +147,7 @@ impl DeliveryQueue {
         }
     }
 
-    pub fn sends_mail(&self) -> bool {
+    pub(crate) fn sends_mail(&self) -> bool {
         self.channels.settings().mail.is_some()
     }
 
@@ -189,102 +177,6 @@ impl DeliveryQueue {
             subject,
             body: message.formatted(),
         })
-    }
-
-    /// Returns whether mail to this address would be queued, and could leave this network.
-    pub fn is_public_address(text: &str) -> bool {
-        let mailbox = parse_address(&Localizer::new(&TEXTS, Language::En), text);
-        mailbox.is_ok_and(|mailbox| mailbox.email.domain().contains('.'))
-    }
-
-    /// Returns the statement that queues a mail to an address that somebody typed; a refusal is in their `language`.
-    pub fn mail_statement(
-        &self,
-        language: Language,
-        to: &str,
-        subject: &str,
-        text: String,
-        file: Option<MailedFile>,
-    ) -> Result<RawSql, HttpError> {
-        let l10n = Localizer::new(&TEXTS, language);
-        let file = file.map(|file| file.into_part(&l10n)).transpose()?;
-        let mail = self.mail(&parse_address(&l10n, to)?, subject, text, file);
-        mail.ok_or_else(|| HttpError::against_rules(l10n.tr("no-mail")))
-    }
-
-    /// Queues such a mail, unless too many wait already.
-    pub async fn send_mail(
-        &self,
-        language: Language,
-        to: &str,
-        subject: &str,
-        text: String,
-        file: Option<MailedFile>,
-    ) -> Result<(), HttpError> {
-        let l10n = Localizer::new(&TEXTS, language);
-        let mail = self.mail_statement(language, to, subject, text, file)?;
-        let waiting = delivery::Entity::find()
-            .filter(delivery::Column::Channel.eq(MAIL))
-            .filter(delivery::Column::DueMs.is_not_null());
-        if waiting.fetch_count(&self.database.reader).await.map_err(HttpError::internal)? >= WAITING_MAX {
-            return Err(HttpError::busy(l10n.tr("mail-queue-full")));
-        }
-        mail.execute(&self.database.writer).await.map(drop).map_err(HttpError::internal)
-    }
-
-    /// Queues a call to each webhook that wants this event of this store. `data` is made only if there is one.
-    pub async fn announce(
-        &self,
-        transaction: &DatabaseTransaction,
-        kind: &str,
-        store: &str,
-        data: impl FnOnce() -> Value,
-    ) -> Result<(), DbErr> {
-        let settings = self.channels.complete_settings(transaction).await?;
-        if settings.wants(kind) {
-            for call in WebhookEvent::now(kind, Uuid::now_v7(), &data()).calls(&settings.webhooks, store) {
-                call.into_insert().execute(transaction).await?;
-            }
-        }
-        Ok(())
-    }
-
-    /// Does the same for an event that concerns every store, so a webhook that is bound to stores gets it too.
-    pub async fn announce_to_all(
-        &self,
-        transaction: &DatabaseTransaction,
-        kind: &str,
-        data: &Value,
-    ) -> Result<(), DbErr> {
-        let settings = self.channels.complete_settings(transaction).await?;
-        let event = WebhookEvent::now(kind, Uuid::now_v7(), data);
-        for hook in &settings.webhooks {
-            if hook.wants(kind) {
-                event.call(hook).into_insert().execute(transaction).await?;
-            }
-        }
-        Ok(())
-    }
-
-    /// Queues an event for each of `changes` in one statement; the processes that lease the stores make the calls.
-    /// `store_and_data` is not called if no webhook wants this kind.
-    pub async fn announce_each<Change>(
-        &self,
-        transaction: &DatabaseTransaction,
-        kind: &str,
-        changes: &[Change],
-        store_and_data: fn(&Change) -> (&str, Value),
-    ) -> Result<(), DbErr> {
-        let settings = self.channels.complete_settings(transaction).await?;
-        if !settings.wants(kind) {
-            return Ok(());
-        }
-        let events = Vec::from_iter(changes.iter().map(store_and_data).map(|(store, data)| EventOfStore {
-            store,
-            event: PackedEvent { cause: Uuid::now_v7(), data: PackedData::Json(data.to_string()) },
-            document: None,
-        }));
-        packs::queue(transaction, &settings.webhooks, kind, &events, &self.recent).await
     }
 
     pub fn alarms(&self, alarms: &[AlarmNotification]) -> Vec<RawSql> {

@@ -10,8 +10,8 @@ use db::changes::{self, LoggedChange};
 use db::{QueryExt, RawSql, SelectExt};
 use futures_util::future::BoxFuture;
 use migrations::dispatch::saved_report;
-use runtime::clock::Clock;
-use runtime::clock::ClockGuard;
+use program::mail::MailedFile;
+use runtime::clock::{Clock, ClockGuard};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect};
 use serde::{Deserialize, Serialize};
@@ -23,7 +23,7 @@ use web::report::{ReportTable, export};
 use web::rights::{ManageUsers, ViewSales};
 use web::texts::{Language, Localizer};
 
-use crate::outbox::{MailedFile, parse_address};
+use crate::outbox::{attachment, parse_address};
 use crate::{DeliveryQueue, TEXTS};
 
 /// Each report keeps this many files. Older ones are deleted.
@@ -258,7 +258,7 @@ impl SavedReports {
             return Ok(Vec::new());
         }
 
-        let file = MailedFile { name: file_name, content_type, bytes }.into_part(&l10n)?;
+        let file = attachment(&l10n, MailedFile { name: file_name, content_type, bytes })?;
         let days = if from == to { l10n.day(to) } else { format!("{} – {}", l10n.day(from), l10n.day(to)) };
         let facts = [
             ("report", title.into()),

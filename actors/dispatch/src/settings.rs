@@ -6,23 +6,13 @@ use std::path::PathBuf;
 use anyhow::{Context, ensure};
 use data_encoding::BASE64;
 use lettre::message::Mailbox;
+use program::events::EventKind;
 use program::http::Uri;
 use program::settings::from_text;
 use serde::Deserialize;
 use web::rights::StoreScope;
 use web::texts::Language;
 
-pub const EVENTS: [&str; 9] = [
-    "alarm.raised",
-    "alarm.cleared",
-    "receipt.closed",
-    "shift.closed",
-    "stock.changed",
-    "order.changed",
-    "menu.changed",
-    "online_order.changed",
-    "reservation.changed",
-];
 pub(crate) const EVENTS_PER_CALL_MAX: u32 = 500;
 /// The least that the Standard Webhooks specification allows.
 const SECRET_BYTES_MIN: usize = 24;
@@ -120,8 +110,9 @@ impl Webhook {
             self.url.authority().is_some_and(|authority| !authority.as_str().contains('@')),
             "the URL cannot have a user name"
         );
-        let are_known = self.events.iter().all(|event| EVENTS.contains(&event.as_str()));
-        ensure!(are_known && !self.events.is_empty(), "choose its events from {}", EVENTS.join(", "));
+        let known = EventKind::names();
+        let are_known = self.events.iter().all(|event| known.contains(&event.as_str()));
+        ensure!(are_known && !self.events.is_empty(), "choose its events from {}", known.join(", "));
         ensure!(
             (1..=EVENTS_PER_CALL_MAX).contains(&self.events_per_call),
             "`events_per_call` must be 1 to {EVENTS_PER_CALL_MAX}"

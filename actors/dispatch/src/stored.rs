@@ -6,6 +6,7 @@ use domain::ids::StoreId;
 use domain::validation::{ValidationError, check_range, check_text};
 use domain::{require, validation_error};
 use lettre::message::Mailbox;
+use program::events::EventKind;
 use serde::{Deserialize, Serialize};
 use web::address::escaped;
 use web::rights::StoreScope;
@@ -13,8 +14,7 @@ use web::texts::Language;
 
 use crate::channel::MAIL;
 use crate::settings::{
-    AlarmRecipient, DispatchSettings, EVENTS, EVENTS_PER_CALL_MAX, MailSettings, Webhook, is_webhook_name,
-    webhook_channel,
+    AlarmRecipient, DispatchSettings, EVENTS_PER_CALL_MAX, MailSettings, Webhook, is_webhook_name, webhook_channel,
 };
 
 const NAME_CHARS_MAX: usize = 40;
@@ -162,7 +162,7 @@ impl StoredWebhook {
             ca_file: None,
             certificate: checked_certificate(self.certificate.as_deref())?,
         };
-        let known_count = EVENTS.iter().filter(|event| hook.wants(event)).count();
+        let known_count = EventKind::names().iter().filter(|event| hook.wants(event)).count();
         require!(known_count > 0 && known_count == self.events.len(), "events", "bad-webhook-events");
         require!(hook.check().is_ok(), "url", "bad-webhook-url");
         Ok(hook)

@@ -1,17 +1,17 @@
 //! The book of orders: its lock, and how a changed order is written (OD-1).
 
-use std::sync::Arc;
-
 use chrono::{DateTime, FixedOffset};
 use db::QueryExt;
 use db::database::Database;
-use domain::customer_order::{CustomerOrder, OrderEntry, OrderEntryKind};
+use domain::customer_order::{CustomerOrder, CustomerOrderView, OrderEntry, OrderEntryKind};
 use domain::sale_error::SaleError;
 use domain::validation::ValidationError;
+use program::events::{Event, EventKind, EventPublisher};
 use runtime::clock::Clock;
 use sea_orm::{DatabaseTransaction, DbErr};
+use serde::Serialize;
 
-use crate::ports::OrderPorts;
+use crate::ports::StockOnHand;
 use crate::records::{self, OrderStage, to_json};
 use crate::reservations;
 
@@ -48,7 +48,19 @@ impl From<DbErr> for OrderBookError {
 pub(crate) struct OrderBook {
     pub(crate) database: Database,
     pub(crate) clock: Clock,
-    pub(crate) ports: Arc<dyn OrderPorts>,
+    pub(crate) events: EventPublisher,
+    pub(crate) on_hand: StockOnHand,
+}
+
+#[derive(Serialize)]
+struct OrderChanged(CustomerOrderView);
+
+impl Event for OrderChanged {
+    const KIND: EventKind = EventKind::OrderChanged;
+
+    fn store(&self) -> Option<&str> {
+        Some(self.0.summary.store.as_str())
+    }
 }
 
 pub(crate) async fn lock(transaction: &DatabaseTransaction) -> Result<(), DbErr> {
@@ -127,6 +139,6 @@ impl OrderBook {
         ];
         db::sql(upsert, values).execute(transaction).await?;
         reservations::replace(transaction, order).await?;
-        self.ports.order_changed(transaction, view).await
+        self.events.publish(transaction, &[OrderChanged(view)]).await
     }
 }

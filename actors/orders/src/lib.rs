@@ -39,8 +39,7 @@ use web::texts::Texts;
 
 use crate::book::OrderBook;
 use crate::inquiries::UPSTREAM_TIMEOUT;
-use crate::ports::OrderPorts;
-use crate::receipts::OrderReceipts;
+use crate::ports::StockOnHand;
 
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "orders",
@@ -53,9 +52,14 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
 static TEXTS: LazyLock<Texts> = web::locales!("orders.ftl");
 
 /// Runs at the head office.
-pub fn register(context: &mut NodeContext, ports: Arc<dyn OrderPorts>) -> Registration {
-    let book = OrderBook { database: context.database.clone(), clock: context.clock.clone(), ports };
-    context.apply = Arc::new(OrderReceipts { next: context.apply.clone(), book: book.clone() });
+pub fn register(context: &mut NodeContext, on_hand: StockOnHand) -> Registration {
+    let book = OrderBook {
+        database: context.database.clone(),
+        clock: context.clock.clone(),
+        events: context.events.clone(),
+        on_hand,
+    };
+    context.apply.add(Arc::new(book.clone()));
     context.requests.route_spawned::<CustomerOrdersRpc>(book.clone());
     changes::take_part_in_restores(context, &book);
     holds::take_part_in_restores(context);

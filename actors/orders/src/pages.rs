@@ -135,17 +135,8 @@ fn chosen_store(page: &OrdersPage, code: &str) -> Result<StoreId, ValidationErro
     }
 }
 
-/// An empty text is `None`.
-fn parse_optional<T>(
-    field: &str,
-    text: &str,
-    read: impl FnOnce(&str) -> Result<T, ValidationError>,
-) -> Result<Option<T>, ValidationError> {
-    (!text.is_empty()).then(|| read(text)).transpose().map_err(|invalid| invalid.within(field, "."))
-}
-
 fn parse_day(field: &str, text: &str) -> Result<Option<NaiveDate>, ValidationError> {
-    parse_optional(field, text, |text| cell::date(text, DateOrder::Unknown))
+    cell::optional(field, text, |text| cell::date(text, DateOrder::Unknown))
 }
 
 /// Words what a till would be told.

@@ -1,12 +1,10 @@
 //! What receipts do to orders, in the transaction that applies them (OD-2).
 
-use std::sync::Arc;
-
 use db::incidents;
 use domain::customer_order::{CustomerOrder, CustomerOrderKind, CustomerOrderTerms, OrderCustomer};
 use domain::receipt::VatRounding;
 use futures_util::future::BoxFuture;
-use link::apply::{Apply, ApplyOutcome};
+use link::apply::DocumentHook;
 use link::incoming::IncomingDocument;
 use messages::v1::document::Document;
 use messages::v1::orders::ReceiptOrder;
@@ -16,11 +14,6 @@ use sea_orm::{DatabaseTransaction, DbErr};
 use crate::book::{OrderBook, lock};
 use crate::holds::OrderHold;
 use crate::records;
-
-pub(crate) struct OrderReceipts {
-    pub(crate) next: Arc<dyn Apply>,
-    pub(crate) book: OrderBook,
-}
 
 struct OrderReceipt {
     receipt: Receipt,
@@ -106,27 +99,21 @@ impl OrderReceipt {
     }
 }
 
-impl Apply for OrderReceipts {
-    fn ready(&self) -> BoxFuture<'_, ()> {
-        self.next.ready()
-    }
-
-    fn apply<'a>(
+impl DocumentHook for OrderBook {
+    fn applied<'a>(
         &'a self,
         transaction: &'a DatabaseTransaction,
-        batch: &'a [IncomingDocument],
-    ) -> BoxFuture<'a, Result<Vec<ApplyOutcome>, DbErr>> {
+        documents: &'a [&'a IncomingDocument],
+    ) -> BoxFuture<'a, Result<(), DbErr>> {
         Box::pin(async move {
-            let outcomes = self.next.apply(transaction, batch).await?;
-            let applied = batch.iter().zip(&outcomes).filter(|(_, outcome)| **outcome == ApplyOutcome::Applied);
-            let receipts = Vec::from_iter(applied.filter_map(|(received, _)| OrderReceipt::of_document(received)));
+            let receipts = Vec::from_iter(documents.iter().copied().filter_map(OrderReceipt::of_document));
             if !receipts.is_empty() {
                 lock(transaction).await?;
             }
             for receipt in receipts {
-                receipt.apply(&self.book, transaction).await?;
+                receipt.apply(self, transaction).await?;
             }
-            Ok(outcomes)
+            Ok(())
         })
     }
 }

@@ -6,17 +6,14 @@ use db::{Executor, QueryExt};
 use domain::customer_order::{
     CustomerOrder, CustomerOrderKind, CustomerOrderStatus, CustomerOrderSummary, OrderCustomer,
 };
-use domain::item::search_form;
 use domain::money::Money;
+use domain::search::{SearchText, fold};
 use schemars::JsonSchema;
 use sea_orm::{DbErr, FromQueryResult};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-/// A search looks at this many words.
-const WORDS_MAX: usize = 6;
-const SEARCH_CHARS_MAX: usize = 200;
 const PHONE_DIGITS_MIN: usize = 7;
 
 /// Says in which list an order stands.
@@ -75,20 +72,17 @@ fn digits(phone: &str) -> String {
 /// Returns the text in which a search looks. It has the phone as digits alone, however it was typed.
 pub(crate) fn search_words(numbers: &[&str], customer: &OrderCustomer) -> String {
     let OrderCustomer { name, phone, email, tax_number, .. } = customer;
-    search_form(&format!("{} {name} {email} {tax_number} {}", numbers.join(" "), digits(phone)))
+    fold(&format!("{} {name} {email} {tax_number} {}", numbers.join(" "), digits(phone)))
 }
 
 /// Narrows `filter` to the rows whose column `words` has all the words of `text`.
 pub(crate) fn add_search(filter: &mut SqlFilter, text: &str) {
-    let text = String::from_iter(text.chars().filter(|sign| !sign.is_control()).take(SEARCH_CHARS_MAX));
     let is_phone = text.chars().all(|sign| sign.is_ascii_digit() || "+()- ".contains(sign));
     // A national number has a zero where the international one has the country's code.
-    let phone = digits(&text).trim_start_matches('0').to_owned();
-    let words = if is_phone && phone.len() >= PHONE_DIGITS_MIN { phone } else { search_form(&text) };
-    for word in words.split_whitespace().take(WORDS_MAX) {
-        let condition = filter.has_folded("words", word);
-        filter.sql += &format!(" AND {condition}");
-    }
+    let phone = digits(text).trim_start_matches('0').to_owned();
+    let search = SearchText::new(if is_phone && phone.len() >= PHONE_DIGITS_MIN { &phone } else { text });
+    let condition = filter.has_words("words", &search);
+    filter.sql += &format!(" AND {condition}");
 }
 
 pub(crate) async fn get(db: &dyn Executor, id: Uuid) -> Result<Option<CustomerOrder>, DbErr> {

@@ -72,7 +72,7 @@ impl OrderBook {
         store: &str,
         items: &[String],
     ) -> Result<BTreeMap<String, Quantity>, DbErr> {
-        let mut free = self.ports.on_hand(db, store, items).await?;
+        let mut free = (self.on_hand)(db, store, items).await?;
         for reserved in list(db, ReservationFilter { store: Some(store), items: Some(items) }).await? {
             let left = free.entry(reserved.item).or_default();
             *left = *left - reserved.quantity;

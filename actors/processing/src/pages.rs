@@ -25,11 +25,11 @@ use std::sync::Arc;
 
 use db::database::Database;
 use domain::ids::OperatorNumber;
-use domain::money::plain_amount;
 use futures_util::future::BoxFuture;
 use program::recovery::TrailWriter;
 use runtime::clock::Clock;
 use serde::Deserialize;
+use sheets::cell::plain_amount;
 use web::forms::picker::CUSTOMER_OPTIONS;
 use web::forms::{Choice, Field, FieldKind, FormData, text};
 use web::http_error::{HttpError, HttpResult};

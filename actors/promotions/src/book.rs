@@ -10,7 +10,6 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-use web::idempotency::KeyedRequest;
 use chrono::{Datelike, NaiveDateTime, TimeDelta, Timelike};
 use db::database::Database;
 use db::{Executor, QueryExt, changes, counters};
@@ -25,12 +24,12 @@ use messages::codec::to_body;
 use messages::v1::business::Directory;
 use messages::v1::promotions::{GROUPS_KEY, PROMOTIONS};
 use migrations::promotions::{pricing_change, pricing_record, promotion_counter};
-use runtime::clock::Clock;
-use runtime::clock::TrustedTime;
+use runtime::clock::{Clock, TrustedTime};
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{DatabaseTransaction, DbErr, EntityTrait, FromQueryResult, Set};
 use serde::Serialize;
 use serde_json::{Value, json};
+use web::idempotency::KeyedRequest;
 
 use crate::catalogue;
 use crate::wording::error_message;

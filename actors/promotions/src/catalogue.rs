@@ -4,10 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::mem::discriminant;
 
 use db::Executor;
+use domain::item::Item;
 use domain::item::variant::ItemFacet;
-use domain::item::{Item, search_form};
 use domain::prices::ItemPrices;
 use domain::promotion::PromotionRules;
+use domain::text::name_form;
 use link::datasets::encoded;
 pub(crate) use link::datasets::read::{by_keys, scan};
 use messages::v1::catalogue::ITEMS;
@@ -49,7 +50,7 @@ pub(crate) async fn look_up(db: &dyn Executor, names: &[&str], groups: &[&str]) 
     let by_code: BTreeMap<String, Item> = by_keys(db, ITEMS, names.iter().copied()).await?;
     let others = names.iter().filter(|name| !by_code.contains_key(**name)).chain(groups);
     let mut search =
-        NameSearch { matches: others.map(|name| (search_form(name), NameMatch::default())).collect(), room: FOUND_MAX };
+        NameSearch { matches: others.map(|name| (name_form(name), NameMatch::default())).collect(), room: FOUND_MAX };
     if !search.matches.is_empty() {
         scan(db, ITEMS, |_, item: Item| {
             search.match_item(&item);
@@ -71,7 +72,7 @@ struct NameSearch {
 impl NameSearch {
     fn match_item(&mut self, item: &Item) {
         for name in item.all_barcodes().chain([&item.name]) {
-            if let Some(found) = self.matches.get_mut(&search_form(name))
+            if let Some(found) = self.matches.get_mut(&name_form(name))
                 && self.room > 0
             {
                 found.items.push(item.clone());
@@ -83,7 +84,7 @@ impl NameSearch {
     fn match_facets(&mut self, item: &Item) {
         for facet in item.facets() {
             let product_name = item.base_name.as_deref().filter(|_| matches!(facet, ItemFacet::Product(_)));
-            for name in BTreeSet::from_iter([facet.text()].into_iter().chain(product_name).map(search_form)) {
+            for name in BTreeSet::from_iter([facet.text()].into_iter().chain(product_name).map(name_form)) {
                 let Some(found) = self.matches.get_mut(&name) else { continue };
                 let members = found.facets.entry(facet.clone()).or_default();
                 if self.room > 0 {
@@ -100,7 +101,7 @@ impl NameSearch {
         for end in group.match_indices(['/', '>']).map(|(at, _)| at).chain([group.len()]) {
             let path = group[..end].trim_end();
             let last = path.rsplit(['/', '>']).next().unwrap_or(path);
-            for name in BTreeSet::from([search_form(path), search_form(last)]) {
+            for name in BTreeSet::from([name_form(path), name_form(last)]) {
                 let Some(found) = self.matches.get_mut(&name) else { continue };
                 found.groups.insert(path.to_owned());
                 if self.room > 0 {
@@ -138,6 +139,6 @@ impl FoundItems {
 
     /// Never takes `name` for an item's code, so it suits the name of a group.
     pub(crate) fn resolve_name(&self, name: &str) -> NameMatch {
-        self.by_name.get(&search_form(name)).cloned().unwrap_or_default()
+        self.by_name.get(&name_form(name)).cloned().unwrap_or_default()
     }
 }

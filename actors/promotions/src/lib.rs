@@ -16,6 +16,7 @@ pub mod book;
 mod catalogue;
 pub mod commands;
 pub mod counters;
+mod events;
 pub mod explain;
 mod pages;
 mod recovery;
@@ -30,6 +31,7 @@ use std::time::Duration;
 
 use link::notifier::Notifier;
 use link::requests::ClaimUsesRpc;
+use program::events::follow_dataset;
 use program::feature::{NodeContext, Registration};
 use program::recovery::FeatureRecovery;
 use runtime::periodic_task::PeriodicTask;
@@ -64,7 +66,7 @@ pub fn register(context: &mut NodeContext, published: Notifier) -> Registration 
         context.clock.clone(),
         vec![context.datasets_changed.clone(), published],
     );
-    context.apply = Arc::new(tally::Tally { next: context.apply.clone() });
+    context.apply.add(Arc::new(tally::Tally));
     context.requests.route::<ClaimUsesRpc>(counters::UsageCounters { database: context.database.clone() });
     recovery::take_part(context, &book);
 
@@ -77,5 +79,7 @@ pub fn register(context: &mut NodeContext, published: Notifier) -> Registration 
         RETIRE_INTERVAL,
         async move || task_book.retire(clock.trusted()).await,
     ));
+    let events = follow_dataset::<events::PricesChanged>(context, "promotions/events");
+    context.tree.child(events);
     Ok(Some(pages::pages(book)))
 }

@@ -3,7 +3,6 @@
 //! store, so no two processes add new receipts to the same row.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 use chrono::NaiveDate;
 use db::bulk::{self, UpsertSpec};
@@ -12,7 +11,7 @@ use db::{QueryExt, incidents};
 use domain::promotion::PromotionUse;
 use domain::receipt::ReceiptKind;
 use futures_util::future::BoxFuture;
-use link::apply::{Apply, ApplyOutcome};
+use link::apply::DocumentHook;
 use link::incoming::IncomingDocument;
 use messages::v1::document::Document;
 use messages::v1::receipt::Receipt;
@@ -32,9 +31,7 @@ const USE_PLACES: UpsertSpec =
 const RESULTS: UpsertSpec =
     UpsertSpec::sums("sales_promotion", &["promotion", "business_day", "store"], &["receipts", "sales", "given"]);
 
-pub(crate) struct Tally {
-    pub(crate) next: Arc<dyn Apply>,
-}
+pub(crate) struct Tally;
 
 #[derive(PartialEq, Eq, PartialOrd, Ord, FromQueryResult)]
 struct HeldUse {
@@ -229,23 +226,16 @@ pub fn move_results<'a>(
     })
 }
 
-impl Apply for Tally {
-    fn ready(&self) -> BoxFuture<'_, ()> {
-        self.next.ready()
-    }
-
-    fn apply<'a>(
+impl DocumentHook for Tally {
+    fn applied<'a>(
         &'a self,
         transaction: &'a DatabaseTransaction,
-        batch: &'a [IncomingDocument],
-    ) -> BoxFuture<'a, Result<Vec<ApplyOutcome>, DbErr>> {
+        documents: &'a [&'a IncomingDocument],
+    ) -> BoxFuture<'a, Result<(), DbErr>> {
         Box::pin(async move {
-            let outcomes = self.next.apply(transaction, batch).await?;
-            let applied = batch.iter().zip(&outcomes).filter(|(_, outcome)| **outcome == ApplyOutcome::Applied);
-            let receipts: Vec<EndedReceipt> = applied.filter_map(|(received, _)| ended(received)).collect();
+            let receipts = Vec::from_iter(documents.iter().copied().filter_map(ended));
             settle_claims(transaction, &receipts).await?;
-            add_to_results(transaction, &receipts).await?;
-            Ok(outcomes)
+            add_to_results(transaction, &receipts).await
         })
     }
 }

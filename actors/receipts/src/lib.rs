@@ -13,9 +13,8 @@ mod tables;
 mod view;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, LazyLock};
+use std::sync::LazyLock;
 
-use futures_util::future::BoxFuture;
 use link::datasets::read::by_keys;
 use link::requests::MailReceiptRpc;
 use messages::v1::business::Directory;
@@ -24,18 +23,18 @@ use messages::v1::receipt::Receipt;
 use messages::v1::settings::{ReceiptText, SettingsSection as _, TILL_SETTINGS};
 use program::directory::DirectoryCache;
 use program::feature::{NodeContext, Registration};
+use program::mail::Mailer;
 use program::recovery::FeatureRecovery;
 use runtime::clock::Clock;
 use sea_orm::{DatabaseConnection, DbErr};
 use trade::receipts::StoredReceiptKind;
 use web::address::escaped;
-use web::http_error::HttpError;
 use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
 use web::rights::ViewSales;
 use web::routes::{GuardedRoute, get, post};
 use web::site::Pages;
-use web::texts::{Language, Localizer, Texts};
+use web::texts::{Localizer, Texts};
 
 use crate::rights::MailReceipts;
 
@@ -58,23 +57,9 @@ const MENU: [MenuItem; 1] =
 /// Lays a receipt out as a till does. Takes the name of who prints it, and the number of the copy.
 pub type ReceiptRenderer = fn(&ReceiptText, &Directory, &Receipt, String, Option<u32>) -> Vec<String>;
 
-pub trait MailSender: Send + Sync {
-    /// The answer changes when somebody sets up a mail server on its page.
-    fn is_set_up(&self) -> bool;
-
-    /// Queues a mail to an address as it was typed. A refusal is in `language`.
-    fn send<'a>(
-        &'a self,
-        language: Language,
-        to: &'a str,
-        subject: &'a str,
-        text: String,
-    ) -> BoxFuture<'a, Result<(), HttpError>>;
-}
-
 #[derive(Clone)]
 struct ReceiptsState {
-    mail: Option<Arc<dyn MailSender>>,
+    mailer: Mailer,
     reader: DatabaseConnection,
     clock: Clock,
     directory: DirectoryCache,
@@ -82,10 +67,6 @@ struct ReceiptsState {
 }
 
 impl ReceiptsState {
-    fn mail_sender(&self) -> Option<&dyn MailSender> {
-        self.mail.as_deref().filter(|mail| mail.is_set_up())
-    }
-
     /// Lays the receipt out as it was printed, or as a copy.
     async fn printed(&self, receipt: &Receipt, copy: Option<ReceiptCopy<'_>>) -> Result<Vec<String>, DbErr> {
         let own = format!("{}/{}", ReceiptText::NAME, receipt.store);
@@ -115,15 +96,15 @@ impl AppState for ReceiptsState {
 
 type ReceiptsPage = Page<ViewSales, ReceiptsState>;
 
-pub fn register(context: &mut NodeContext, print: ReceiptRenderer, mail: Option<Arc<dyn MailSender>>) -> Registration {
+pub fn register(context: &mut NodeContext, print: ReceiptRenderer) -> Registration {
     let state = ReceiptsState {
         reader: context.database.reader.clone(),
         clock: context.clock.clone(),
         directory: context.directory.clone(),
         print,
-        mail,
+        mailer: context.mailer.clone(),
     };
-    if state.mail.is_some() {
+    if state.mailer.has_queue() {
         context.requests.route::<MailReceiptRpc>(state.clone());
     }
     Ok(Some(Pages::new(&MENU, routes, state).contributes(contributions::contribute)))

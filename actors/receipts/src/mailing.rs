@@ -8,6 +8,7 @@ use link::requests::{MailReceiptRpc, Question, RequestForwarder, RequestRefusal,
 use messages::v1::receipt::Receipt;
 use messages::v1::requests::{MailReceiptOutcome, MailReceiptRequest};
 use program::feature::NodeContext;
+use program::mail::OutgoingMail;
 use runtime::reference::ActorRef;
 use tokio::time::{Instant, sleep};
 use trade::receipts::{self, ReceiptKey};
@@ -29,7 +30,9 @@ pub fn forward_mail_requests(context: &mut NodeContext, upstream: ActorRef<Quest
 /// The text is made from the stored receipt, so that no till can have other words sent in the chain's name.
 impl Responder<MailReceiptRpc> for ReceiptsState {
     async fn respond(&self, from: &Peer, request: MailReceiptRequest) -> Result<MailReceiptOutcome, RequestRefusal> {
-        let Some(mail) = self.mail_sender() else { return Ok(MailReceiptOutcome::NoMailServer) };
+        if !self.mailer.is_set_up() {
+            return Ok(MailReceiptOutcome::NoMailServer);
+        }
         let till = TillAddress { store: from.store_code().parse().map_err(RequestRefusal::other)?, till: request.till };
         let sequence = i64::try_from(request.sequence).map_err(RequestRefusal::other)?;
         let receipt = self.closed_receipt(&ReceiptKey::Number { till, sequence }).await?;
@@ -38,7 +41,9 @@ impl Responder<MailReceiptRpc> for ReceiptsState {
         let number = number(receipt.store.as_str(), receipt.till, receipt.sequence);
         let subject = l10n.tr_with("mail-subject", [("store", store.name.into()), ("number", number.into())]);
         let lines = self.printed(&receipt, None).await.map_err(RequestRefusal::other)?;
-        match mail.send(l10n.language(), &request.to, &subject, lines.join("\n")).await {
+        let mail =
+            OutgoingMail { language: l10n.language(), to: request.to, subject, text: lines.join("\n"), file: None };
+        match self.mailer.send(mail).await {
             Ok(()) => Ok(MailReceiptOutcome::Queued),
             Err(error) if error.status().is_client_error() => Ok(MailReceiptOutcome::BadAddress),
             Err(error) => Err(RequestRefusal::other(error)),

@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use chrono::{Days, NaiveDate, NaiveTime, TimeDelta};
-use domain::item::{Item, search_form};
+use domain::hours::read_time;
+use domain::item::Item;
+use domain::search::SearchText;
 use domain::tender::TenderKind;
 use domain::validation::ValidationError;
 use domain::{require, validation_error};
@@ -65,28 +67,28 @@ impl ReceiptSearchQuery {
 
         // A business day may be ahead of this server's calendar.
         let tomorrow = today.succ_opt().unwrap_or(today);
-        let to = parse_optional("to", &self.to, parse_day)?.unwrap_or(tomorrow);
+        let to = cell::optional("to", &self.to, parse_day)?.unwrap_or(tomorrow);
         let default_from = to.min(today).checked_sub_days(DEFAULT_PERIOD).unwrap_or(to);
-        let from = parse_optional("from", &self.from, parse_day)?.unwrap_or(default_from);
+        let from = cell::optional("from", &self.from, parse_day)?.unwrap_or(default_from);
         require!(from <= to, "from", "bad-days");
 
-        let hour = parse_optional("hour", &self.hour, |text| cell::whole(text, 23))?;
+        let hour = cell::optional("hour", &self.hour, |text| cell::whole(text, 23))?;
         let filter = ReceiptFilter {
             from,
-            till: parse_optional("till", &self.till, parse_number)?,
-            shift: parse_optional("shift", &self.shift, parse_number)?,
-            times: parse_optional("time", &self.time, parse_times)?.or(hour.and_then(whole_hour)),
+            till: cell::optional("till", &self.till, parse_number)?,
+            shift: cell::optional("shift", &self.shift, parse_number)?,
+            times: cell::optional("time", &self.time, parse_times)?.or(hour.and_then(whole_hour)),
             kind: KINDS.into_iter().find(|kind| *kind == self.kind).unwrap_or_default(),
-            total: parse_optional("total", &self.total, parse_total)?,
+            total: cell::optional("total", &self.total, parse_total)?,
             card: non_empty(&self.card).map(|card| card.trim_start_matches(['*', ' ']).to_owned()),
             customer: non_empty(&self.customer).map(str::to_owned),
             tender: TenderKind::ALL.iter().copied().find(|kind| kind.name() == self.tender),
-            vat: parse_optional("vat", &self.vat, |text| text.parse().or_else(|_| cell::vat(text)))?,
+            vat: cell::optional("vat", &self.vat, |text| text.parse().or_else(|_| cell::vat(text)))?,
             group: non_empty(&self.group).map(str::to_owned),
             ..ReceiptFilter::default()
         };
         let start = SearchCursor {
-            day: parse_optional("day", &self.day, parse_day)?.unwrap_or(to).min(to),
+            day: cell::optional("day", &self.day, parse_day)?.unwrap_or(to).min(to),
             before_ms: self.before.parse().unwrap_or(i64::MAX),
         };
         Ok(ReceiptSearch { filter, start })
@@ -117,20 +119,10 @@ fn non_empty(text: &str) -> Option<&str> {
     (!text.is_empty()).then_some(text)
 }
 
-fn parse_optional<T>(
-    field: &str,
-    text: &str,
-    parse: impl FnOnce(&str) -> Result<T, ValidationError>,
-) -> Result<Option<T>, ValidationError> {
-    non_empty(text).map(parse).transpose().map_err(|error| error.within(field, "."))
-}
-
 /// Reads a time such as "13:05", or a range such as "13:00-14:30" that includes all of its last minute.
 fn parse_times(text: &str) -> Result<RangeInclusive<NaiveTime>, ValidationError> {
-    let parse_time = |part: &str| {
-        NaiveTime::parse_from_str(&part.trim().replace('.', ":"), "%H:%M")
-            .map_err(|_| validation_error!("", "bad-time", given = excerpt(text)))
-    };
+    let parse_time =
+        |part: &str| read_time(part).ok_or_else(|| validation_error!("", "bad-time", given = excerpt(text)));
     let rest_of_minute = TimeDelta::seconds(59);
     if let Some((from, to)) = text.split_once(['-', '–']) {
         return Ok(parse_time(from)?..=parse_time(to)? + rest_of_minute);
@@ -149,9 +141,9 @@ async fn cashier_numbers(db: &DatabaseConnection, typed: &str) -> Result<BTreeSe
     if typed.bytes().all(|byte| byte.is_ascii_digit()) {
         return Ok(numbers);
     }
-    let name = search_form(typed);
+    let name = SearchText::new(typed);
     scan(db, OPERATORS, |number, operator: Operator| {
-        if search_form(&operator.name).contains(&name) {
+        if name.matches(&operator.name) {
             numbers.insert(number);
         }
     })
@@ -161,5 +153,5 @@ async fn cashier_numbers(db: &DatabaseConnection, typed: &str) -> Result<BTreeSe
 
 async fn item_filter(db: &DatabaseConnection, typed: &str) -> Result<ItemFilter, DbErr> {
     let is_code = !by_keys::<Item>(db, ITEMS, [typed]).await?.is_empty();
-    Ok(if is_code { ItemFilter::Code(typed.to_owned()) } else { ItemFilter::Text(search_form(typed)) })
+    Ok(if is_code { ItemFilter::Code(typed.to_owned()) } else { ItemFilter::Text(SearchText::new(typed)) })
 }

@@ -7,6 +7,7 @@ use std::ops::RangeInclusive;
 use chrono::{NaiveDate, NaiveTime, Timelike};
 use domain::ids::{ReceiptId, TillId};
 use domain::money::Money;
+use domain::search::SearchText;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use futures_util::{StreamExt, TryStreamExt, stream};
@@ -48,7 +49,7 @@ pub(crate) enum ItemFilter {
     /// An item in the catalogue has this code.
     Code(String),
     /// A code, or words that a name has.
-    Text(String),
+    Text(SearchText),
 }
 
 /// Everything that is given must hold.

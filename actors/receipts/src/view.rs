@@ -5,8 +5,10 @@ use actix_web::web::{Path, Query};
 use askama::Template;
 use domain::ids::{TillAddress, TillId};
 use domain::loyalty::phone;
+use domain::text::masked;
 use messages::v1::business::Directory;
 use messages::v1::receipt::Receipt;
+use program::mail::OutgoingMail;
 use schemars::JsonSchema;
 use sea_orm::DbErr;
 use serde::Deserialize;
@@ -109,12 +111,16 @@ pub(crate) async fn mail(
 /// Mails the receipt as it was printed.
 pub(crate) async fn send(page: &ReceiptsPage, path: &ReceiptPath, to: &str) -> Result<(), HttpError> {
     let loaded = find(page, path).await?;
-    let mail = page.mail_sender().ok_or_else(|| HttpError::against_rules(page.tr("mail-not-set-up")))?;
+    if !page.mailer.is_set_up() {
+        return Err(HttpError::against_rules(page.tr("mail-not-set-up")));
+    }
     if !loaded.kind.is_closed() {
         return Err(HttpError::against_rules(page.tr("mail-never-printed")));
     }
     let lines = printed(page, &loaded.receipt, None).await.map_err(HttpError::internal)?;
-    mail.send(page.principal.language, to, &title(page, &loaded), lines.join("\n")).await
+    let language = page.principal.language;
+    let subject = title(page, &loaded);
+    page.mailer.send(OutgoingMail { language, to: to.to_owned(), subject, text: lines.join("\n"), file: None }).await
 }
 
 /// A copy has a number, and names who printed it.
@@ -184,7 +190,7 @@ async fn slip_section(page: &ReceiptsPage, loaded: &LoadedReceipt, copy: Option<
     }
     section.note = l10n.tr("as-printed-note");
     section.links.push((l10n.tr("print-again"), format!("{address}?copy=yes")));
-    if page.mail_sender().is_some() && page.may(MailReceipts) {
+    if page.mailer.is_set_up() && page.may(MailReceipts) {
         let form = Form::post(l10n.tr("mail-title"), &address, vec![button("mail", l10n.tr("mail-send"))]);
         section.forms.push(form.fields(vec![Field::new("to", l10n.tr("mail-to"), FieldKind::Text)]));
     }
@@ -200,7 +206,7 @@ fn facts(
     let receipt = &loaded.receipt;
     let fiscal = receipt.fiscal.as_ref();
     let till = TillAddress { store: receipt.store.clone(), till: receipt.till };
-    let mask_phone = |number: &String| if phone::may_be_phone(number) { phone::masked(number) } else { number.clone() };
+    let mask_phone = |number: &String| if phone::may_be_phone(number) { masked(number) } else { number.clone() };
     let facts = [
         ("at", Some(format!("{} {}", l10n.day(receipt.at.date_naive()), receipt.at.format("%H:%M:%S")))),
         ("day", Some(l10n.day(loaded.day)).filter(|_| loaded.day != receipt.at.date_naive())),

@@ -11,7 +11,6 @@ pub(crate) mod menus;
 pub(crate) mod offer;
 mod pages;
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use link::notifier::Notifier;
@@ -20,7 +19,7 @@ use program::recovery::FeatureRecovery;
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::Strategy;
 
-pub use self::book::{MenuBook, MenuWatcher};
+pub use self::book::MenuBook;
 pub(crate) use self::pages::{DISHES as PATH, has_restaurants};
 
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
@@ -35,8 +34,8 @@ const USE_CHECK_INTERVAL: Duration = Duration::from_secs(10);
 
 /// `published` tells the head office's other processes of a change. `menu/use` notices when the first restaurant has
 /// reported to any of them.
-pub fn register(context: &mut NodeContext, published: Notifier, watcher: Arc<dyn MenuWatcher>) -> Registration {
-    let book = MenuBook::new(context, published, watcher);
+pub fn register(context: &mut NodeContext, published: Notifier) -> Registration {
+    let book = MenuBook::new(context, published);
     context.requests.route::<offer::OfferMenuRpc>(book.clone());
     let checked = book.clone();
     let check =

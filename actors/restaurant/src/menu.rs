@@ -6,10 +6,12 @@ use std::sync::Arc;
 use chrono::NaiveDateTime;
 use domain::hours::Hours;
 use domain::ids::ItemCode;
-use domain::item::{Item, search_form};
+use domain::item::Item;
 use domain::money::Money;
 use domain::quantity::Unit;
+use domain::search::{SearchText, fold};
 use domain::tax::TaxClassId;
+use domain::text::name_form;
 use domain::vat::VatRate;
 use messages::v1::kitchen::OrderKind;
 use messages::v1::settings::{TaxChoice, TaxRules};
@@ -195,19 +197,19 @@ impl Dish {
         self.times.contain(at) && !self.no_sale.is_some_and(|hours| hours.contain(at.time()))
     }
 
-    /// `query` must come from [`search_form`].
-    fn search_rank(&self, query: &str) -> Option<SearchRank> {
-        let name = search_form(&self.name);
-        let section = search_form(self.section.as_deref().unwrap_or_default());
-        if self.code.0.to_lowercase() == query {
+    fn search_rank(&self, query: &SearchText) -> Option<SearchRank> {
+        let whole = fold(query.as_str());
+        let name = fold(&self.name);
+        let section = self.section.as_deref().unwrap_or_default();
+        if name_form(&self.code.0) == name_form(query.as_str()) {
             Some(SearchRank::Code)
-        } else if name == query {
+        } else if name == whole {
             Some(SearchRank::WholeName)
-        } else if name.starts_with(query) {
+        } else if name.starts_with(&whole) && query.matches(&name) {
             Some(SearchRank::StartOfName)
-        } else if query.split(' ').all(|word| name.split(' ').any(|part| part.starts_with(word))) {
+        } else if query.words().iter().all(|word| name.split(' ').any(|part| part.starts_with(word))) {
             Some(SearchRank::StartsOfWords)
-        } else if query.split(' ').all(|word| name.contains(word) || section.contains(word)) {
+        } else if query.matches(&format!("{name} {section}")) {
             Some(SearchRank::Anywhere)
         } else {
             None
@@ -285,7 +287,7 @@ impl Menu {
 
     /// The dish with this code, or else those whose name and section have all the words; the likeliest first.
     pub fn search(&self, text: &str) -> Vec<&Dish> {
-        let query = search_form(text);
+        let query = SearchText::new(text);
         let mut found: Vec<_> = self.dishes.iter().filter_map(|dish| Some((dish.search_rank(&query)?, dish))).collect();
         found.sort_by_key(|(rank, _)| *rank);
         found.into_iter().map(|(_, dish)| dish).collect()

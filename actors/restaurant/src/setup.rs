@@ -9,9 +9,9 @@ mod schedule;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use domain::item::search_form;
 use domain::require;
 use domain::tax::TaxClassId;
+use domain::text::name_form;
 use domain::validation::{ValidationError, is_plain};
 use domain::vat::VatRate;
 use serde::{Deserialize, Serialize};
@@ -73,7 +73,7 @@ impl ServiceScope {
 
 /// People mean the same thing whatever the case and the spaces.
 pub(crate) fn is_same_name(first: &str, second: &str) -> bool {
-    search_form(first) == search_form(second)
+    name_form(first) == name_form(second)
 }
 
 fn check_name(name: &str, chars_max: usize) -> Result<(), ValidationError> {

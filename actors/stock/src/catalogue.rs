@@ -9,10 +9,12 @@ use db::bulk::{self, UpsertSpec};
 use db::filter::SqlFilter;
 use db::{Executor, QueryExt};
 use domain::barcode;
+use domain::item::Item;
 use domain::item::variant::{VARIANTS_MAX, sort_variants};
-use domain::item::{Item, search_form};
 use domain::quantity::Unit;
 use domain::receipt::PriceVat;
+use domain::search::{SearchText, fold};
+use domain::text::name_form;
 use domain::vat::VatRate;
 use link::datasets::read::by_keys;
 use link::datasets::{DatasetRow, encoded};
@@ -28,12 +30,11 @@ pub(crate) use self::finder::{ItemFinder, ItemMatch};
 use crate::rows::{KEYS_MAX, in_keys, unreadable, values};
 use crate::{Stock, settings};
 
-const VERSION: &str = "catalogue";
+/// The name changes with the form of the index, so that all items are indexed again.
+const VERSION: &str = "catalogue_folded";
 const STEP_ITEMS: u64 = 2_000;
 /// This is enough for ten million items.
 const STEPS_MAX: usize = 5_000;
-/// Only this many words of a search count.
-const WORDS_MAX: usize = 8;
 const GROUPS_MAX: usize = 5_000;
 const ITEM: UpsertSpec =
     UpsertSpec::new("stock_item", &["code", "name", "search", "item_group", "barcodes", "deposit", "product"]);
@@ -81,7 +82,7 @@ async fn add_to_index(transaction: &DatabaseTransaction, changed: &[DatasetRow])
         for key in lookup_keys(&item) {
             barcodes.extend(values![code, key]);
         }
-        let search = search_form(&format!("{code} {}", item.name));
+        let search = fold(&format!("{code} {}", item.name));
         items.extend(values![code, item.name, search, item.group.unwrap_or_default(), item.barcodes.join("\n")]);
         items.extend(values![item.deposit.map(|deposit| deposit.0), item.variant_of]);
     }
@@ -101,7 +102,7 @@ fn plu_key(number: &str) -> String {
 }
 
 fn name_key(name: &str) -> String {
-    format!("name\n{}", search_form(name))
+    format!("name\n{}", name_form(name))
 }
 
 pub(crate) async fn items(db: &dyn Executor, codes: Vec<&str>) -> Result<BTreeMap<String, Item>, DbErr> {
@@ -156,14 +157,11 @@ pub(crate) async fn groups(db: &dyn Executor) -> Result<Vec<String>, DbErr> {
 
 /// Makes a filter on `stock_item i` for what was searched.
 pub(crate) async fn search_filter(db: &dyn Executor, today: NaiveDate, text: &str) -> Result<SqlFilter, DbErr> {
-    let words = search_form(text);
     let scanned = ItemFinder::new(db, today).await?.find(text).await?.map(|found| found.item);
-    let words: BTreeSet<&str> = words.split(' ').take(WORDS_MAX).collect();
 
     let mut filter = SqlFilter::default();
     let code = scanned.map(|code| filter.bind(code));
-    let conditions: Vec<String> = words.into_iter().map(|word| filter.has_folded("i.search", word)).collect();
-    let has_words = conditions.join(" AND ");
+    let has_words = filter.has_words("i.search", &SearchText::new(text));
     filter.sql = match code {
         Some(code) => format!("(i.code = {code} OR ({has_words}))"),
         None => has_words,

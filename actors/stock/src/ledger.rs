@@ -350,7 +350,7 @@ impl<'a> LedgerPosting<'a> {
         let change = BalanceChange { before, after };
         let quantity = after.quantity;
         // A rebuild begins from nothing, so it would report every item of the store.
-        if quantity != before.quantity && self.change.watcher.is_some() && self.cause != PostingCause::Rebuild {
+        if quantity != before.quantity && self.change.events.has_queue() && self.cause != PostingCause::Rebuild {
             sums.levels.push(StockLevel { item: item.clone(), quantity });
         }
         sums.replace_balance(item, &change);

@@ -59,6 +59,7 @@ use domain::ids::StoreId;
 use domain::stock::document::StockDocument;
 use domain::validation::ValidationError;
 use link::requests::Question;
+use program::events::EventPublisher;
 use program::feature::{NodeContext, Registration};
 use program::recovery::FeatureRecovery;
 use runtime::clock::{Clock, ClockGuard};
@@ -77,7 +78,7 @@ pub use crate::ledger::sales_pack::{PlainSale, SalesPack};
 use crate::locks::LockScope;
 pub use crate::metrics::register_metrics;
 use crate::pages::StockBackend;
-use crate::ports::{LevelWatcher, StockPorts};
+use crate::ports::StockPorts;
 use crate::sales::arrivals::SharedBacklog;
 use crate::sales::follower::{ROUND_PAUSE, SalesFollower};
 pub use crate::sales::moved_days::move_sales;
@@ -100,13 +101,13 @@ static TEXTS: LazyLock<Texts> = web::locales!("stock.ftl", "costs.ftl", "debts.f
 /// Runs at the head office. In a process that `follows`, `stock/sales` posts the receipts of its partitions.
 /// While that is down, stock only lags.
 pub fn register(context: &mut NodeContext, ports: StockPorts, follows: bool) -> Registration {
-    let stock = Stock::new(context.database.clone(), context.clock.clone()).watched_by(ports.watcher.clone());
+    let stock = Stock::new(context.database.clone(), context.clock.clone()).publishing_to(context.events.clone());
     StockAnswers { stock: stock.clone(), reservations: ports.reservations.clone() }.route(&mut context.requests);
-    let backend = StockBackend { stock, ports, trail: context.trail.clone() };
+    let backend = StockBackend { stock, ports, mailer: context.mailer.clone(), trail: context.trail.clone() };
     pages::relay::serve(context, backend.clone());
     if follows {
         let follower = SalesFollower::new(backend.stock.clone(), context.partitions.clone());
-        context.apply = follower.watching(context.apply.clone());
+        context.apply.add(follower.hook());
         context.tree.group("stock", Strategy::OneForOne);
         context
             .tree
@@ -162,7 +163,7 @@ pub struct Stock {
     clock: Clock,
     backlog: Arc<SharedBacklog>,
     balance_cache: Arc<BalanceCache>,
-    watcher: Option<Arc<dyn LevelWatcher>>,
+    events: EventPublisher,
     /// A restore lists the documents that it has lost, so that somebody enters them again.
     lists_in_trail: bool,
 }
@@ -177,7 +178,7 @@ struct StockTransaction {
     closed: Option<NaiveDate>,
     deposits: OnceCell<BTreeSet<String>>,
     balance_cache: Arc<BalanceCache>,
-    watcher: Option<Arc<dyn LevelWatcher>>,
+    events: EventPublisher,
     lists_in_trail: bool,
 }
 
@@ -220,15 +221,15 @@ impl Stock {
             clock,
             backlog: Arc::default(),
             balance_cache: Arc::default(),
-            watcher: None,
+            events: EventPublisher::default(),
             lists_in_trail: true,
         }
     }
 
-    /// `watcher` hears of every level that this handle changes.
+    /// `events` gets every level that this handle changes.
     #[must_use]
-    pub fn watched_by(self, watcher: Arc<dyn LevelWatcher>) -> Stock {
-        Stock { watcher: Some(watcher), ..self }
+    pub fn publishing_to(self, events: EventPublisher) -> Stock {
+        Stock { events, ..self }
     }
 
     /// Begins a change that has the whole ledger to itself.
@@ -247,7 +248,7 @@ impl Stock {
             clock: self.clock.clone(),
             deposits: OnceCell::new(),
             balance_cache: self.balance_cache.clone(),
-            watcher: self.watcher.clone(),
+            events: self.events.clone(),
             lists_in_trail: self.lists_in_trail,
         })
     }

@@ -36,6 +36,7 @@ use actix_web::HttpResponse;
 use actix_web::http::header;
 use domain::validation::ValidationError;
 use domain::validation_error;
+use program::mail::Mailer;
 use program::recovery::TrailWriter;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -99,6 +100,7 @@ static MENU: [MenuItem; 10] = [
 pub(crate) struct StockBackend {
     pub(crate) stock: Stock,
     pub(crate) ports: StockPorts,
+    pub(crate) mailer: Mailer,
     pub(crate) trail: TrailWriter,
 }
 

@@ -10,11 +10,11 @@ use domain::quantity::Quantity;
 use futures_util::future::{BoxFuture, LocalBoxFuture};
 use messages::v1::exchange::ExchangedStockDocument;
 use messages::v1::stock::{Reservation, ReservationFilter};
-use sea_orm::{DatabaseTransaction, DbErr};
+use program::events::{Event, EventKind};
+use sea_orm::DbErr;
 use serde::Serialize;
 use web::authentication::Principal;
 use web::http_error::HttpError;
-use web::texts::Language;
 
 /// Takes who asks and the prices. Gives the id of the draft, or a sentence.
 pub type DraftPrices = Arc<dyn Fn(String, PriceDocument) -> BoxFuture<'static, Result<u32, String>> + Send + Sync>;
@@ -31,19 +31,18 @@ pub struct StockLevel {
 /// More levels of one store are split over several [`StoreLevels`].
 pub const LEVELS_MAX: usize = 1_000;
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize)]
 pub struct StoreLevels {
     pub store: String,
     pub levels: Vec<StockLevel>,
 }
 
-pub trait LevelWatcher: Send + Sync {
-    /// It is called in the transaction that changes these quantities. Several such transactions run at once.
-    fn levels_changed<'a>(
-        &'a self,
-        transaction: &'a DatabaseTransaction,
-        stores: &'a [StoreLevels],
-    ) -> BoxFuture<'a, Result<(), DbErr>>;
+impl Event for StoreLevels {
+    const KIND: EventKind = EventKind::StockChanged;
+
+    fn store(&self) -> Option<&str> {
+        Some(&self.store)
+    }
 }
 
 pub trait Reservations: Send + Sync {
@@ -55,27 +54,11 @@ pub trait Reservations: Send + Sync {
     ) -> BoxFuture<'a, Result<Vec<Reservation>, DbErr>>;
 }
 
-pub struct SupplierMail {
-    pub to: String,
-    pub subject: String,
-    pub text: String,
-    pub file_name: String,
-    pub content_type: &'static str,
-    pub file: Vec<u8>,
-}
-
-pub trait SupplierMailer: Send + Sync {
-    /// Queues the mail. A refusal is in `language`.
-    fn send(&self, language: Language, mail: SupplierMail) -> BoxFuture<'_, Result<(), HttpError>>;
-}
-
 #[derive(Clone)]
 pub struct StockPorts {
     pub draft_prices: DraftPrices,
     pub add_items: AddItems,
     /// Takes the documents, their currency and the time.
     pub commerceml: fn(&[ExchangedStockDocument], &str, NaiveDateTime) -> String,
-    pub watcher: Arc<dyn LevelWatcher>,
-    pub mail: Arc<dyn SupplierMailer>,
     pub reservations: Arc<dyn Reservations>,
 }

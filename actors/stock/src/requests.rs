@@ -12,7 +12,8 @@ impl Stock {
         work: impl AsyncFnOnce(&StockTransaction) -> Result<i64, StockError>,
     ) -> Result<i64, StockError> {
         let change = self.begin().await?;
-        let subject = program::idempotency::once(&change.transaction, &change.clock, key.request(), work(&change)).await?;
+        let subject =
+            program::idempotency::once(&change.transaction, &change.clock, key.request(), work(&change)).await?;
         change.transaction.commit().await?;
         Ok(subject)
     }

@@ -64,11 +64,6 @@ impl Default for Supplier {
     }
 }
 
-fn is_mail_address(text: &str) -> bool {
-    let has_parts = text.rsplit_once('@').is_some_and(|(user, domain)| !user.is_empty() && domain.contains('.'));
-    has_parts && !text.contains([' ', ',', ';', '<', '>'])
-}
-
 impl Supplier {
     fn check(&self, all: &BTreeMap<String, Supplier>) -> Result<(), ValidationError> {
         check_text("name", &self.name, NAME_CHARS_MAX)?;
@@ -76,7 +71,12 @@ impl Supplier {
         check_optional_text("contact", &self.contact, TEXT_CHARS_MAX)?;
         check_optional_text("address", &self.address, TEXT_CHARS_MAX)?;
         check_optional_text("email", &self.email, EMAIL_CHARS_MAX)?;
-        require!(self.email.is_empty() || is_mail_address(&self.email), "email", "bad-email", given = self.email);
+        require!(
+            self.email.is_empty() || domain::mail::is_address(&self.email),
+            "email",
+            "bad-email",
+            given = self.email
+        );
         check_range("lead_days", self.lead_days, 0..=DAYS_MAX)?;
         check_range("interval_days", self.interval_days, 1..=DAYS_MAX)?;
         check_range("payment_days", self.payment_days.unwrap_or(0), 0..=DAYS_MAX)?;

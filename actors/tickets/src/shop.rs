@@ -29,16 +29,15 @@ mod worker;
 
 use std::sync::Arc;
 
-use db::RawSql;
 use db::database::Database;
 use domain::ids::TillId;
 use program::feature::{NodeContext, Registration};
+use program::mail::Mailer;
 use program::recovery::FeatureRecovery;
 use runtime::clock::Clock;
 use runtime::spec::Strategy;
-use web::http_error::HttpError;
 use web::page::AppState;
-use web::texts::{Language, Texts};
+use web::texts::Texts;
 
 use self::billing::ShopPricing;
 use self::book::PurchaseBook;
@@ -60,29 +59,8 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     own_routes: &["/shop", "/online-sales", "/api/v1/online-sales"],
 };
 
-pub struct ShopMail {
-    pub language: Language,
-    pub to: String,
-    pub subject: String,
-    pub text: String,
-    pub pdf: Option<ShopAttachment>,
-}
-
-pub struct ShopAttachment {
-    pub name: String,
-    pub bytes: Vec<u8>,
-}
-
-pub trait ShopMailer: Send + Sync {
-    fn is_set_up(&self) -> bool;
-    fn is_address(&self, text: &str) -> bool;
-    /// Returns the statement that queues the mail. It refuses if mail is not set up.
-    fn statement(&self, mail: ShopMail) -> Result<RawSql, HttpError>;
-}
-
 pub struct TicketShopPorts {
     pub pricing: Arc<dyn ShopPricing>,
-    pub mailer: Arc<dyn ShopMailer>,
     /// This process also does the work that no request asks for. Several may.
     pub is_active: bool,
 }
@@ -93,7 +71,7 @@ pub(crate) struct TicketShop {
     pub(crate) clock: Clock,
     pub(crate) settings: ShopSettingsBook,
     pub(crate) pricing: Arc<dyn ShopPricing>,
-    pub(crate) mailer: Arc<dyn ShopMailer>,
+    pub(crate) mailer: Mailer,
     pub(crate) queues: BuyerQueues,
     book: PurchaseBook,
     mirrors: MirrorCache,
@@ -127,7 +105,7 @@ pub fn register(context: &mut NodeContext, ports: TicketShopPorts) -> Registrati
         clock: context.clock.clone(),
         settings: ShopSettingsBook::new(context),
         pricing: ports.pricing,
-        mailer: ports.mailer,
+        mailer: context.mailer.clone(),
         queues: BuyerQueues::default(),
         book: PurchaseBook::register(context),
         mirrors: MirrorCache::default(),

@@ -13,7 +13,7 @@ use db::partitions::PartitionShare;
 use db::scratch;
 use domain::money::Money;
 use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
-use link::apply::{Apply, Peer, PeerRole};
+use link::apply::{Apply, DocumentPipeline, Peer, PeerRole};
 use link::chain::ChainPosition;
 use sandbox::books::{Books, Moment, assert_same, document, pieces, receipt};
 use sandbox::movements::{self, BookedMovement};
@@ -64,8 +64,11 @@ async fn take_backlog(keeps_stock: bool) -> (Duration, Duration) {
         books.enter(delivery("S1", codes())).await;
     }
     let sales = SalesFollower::new(stock, PartitionShare::always_whole());
-    let plain: Arc<dyn Apply> = Arc::new(TradeLedger::new(false));
-    let apply = if keeps_stock { sales.watching(plain) } else { plain };
+    let mut pipeline = DocumentPipeline::new(TradeLedger::new(false));
+    if keeps_stock {
+        pipeline.add(sales.hook());
+    }
+    let apply: Arc<dyn Apply> = Arc::new(pipeline);
     let follow = async move {
         loop {
             sales.follow().await.expect("posted");

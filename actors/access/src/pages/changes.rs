@@ -8,6 +8,7 @@ use db::QueryExt;
 use db::changes::HIDDEN;
 use db::changes::packs::{self, PackQuery, PackedEntries};
 use db::filter::SqlFilter;
+use domain::text::shortened;
 use migrations::shared::change_log;
 use schemars::JsonSchema;
 use sea_orm::DbErr;
@@ -196,13 +197,6 @@ async fn search_packs(
     Ok(PackedEntries { entries: Vec::from_iter(entry), searched_to: None })
 }
 
-fn cut(text: &str, chars_max: usize) -> String {
-    match text.char_indices().nth(chars_max) {
-        Some((end, _)) => format!("{}…", &text[..end]),
-        None => text.to_owned(),
-    }
-}
-
 impl ChangeLogEntry {
     fn from_row(row: change_log::Model) -> ChangeLogEntry {
         let change_log::Model { id, at_ms, who, area, subject, name, action, fields, .. } = row;
@@ -251,7 +245,11 @@ impl ChangeLogEntry {
         let differences = self.differences(page);
         let mut parts = Vec::new();
         for Difference { label, before, after } in differences.iter().take(FIELDS_LISTED) {
-            parts.push(format!("{label}: {} → {}", cut(before, LISTED_CHARS_MAX), cut(after, LISTED_CHARS_MAX)));
+            parts.push(format!(
+                "{label}: {} → {}",
+                shortened(before, LISTED_CHARS_MAX),
+                shortened(after, LISTED_CHARS_MAX)
+            ));
         }
         if differences.len() > FIELDS_LISTED {
             parts.push(format!("+{}", differences.len() - FIELDS_LISTED));
@@ -315,8 +313,12 @@ pub(super) async fn entry(page: ChangeLogPage, query: Query<Lenient<ChangeQuery>
     let entry = found.ok_or_else(HttpError::no_such_page)?;
     let table = TableOf::new(l10n.word(&entry.action), entry.differences(&page))
         .text(l10n.tr("column-field"), |difference| difference.label.clone())
-        .text(l10n.tr("column-before"), |difference| Cell::text(cut(&difference.before, VALUE_CHARS_MAX)).tone("wide"))
-        .text(l10n.tr("column-after"), |difference| Cell::text(cut(&difference.after, VALUE_CHARS_MAX)).tone("wide"));
+        .text(l10n.tr("column-before"), |difference| {
+            Cell::text(shortened(&difference.before, VALUE_CHARS_MAX)).tone("wide")
+        })
+        .text(l10n.tr("column-after"), |difference| {
+            Cell::text(shortened(&difference.after, VALUE_CHARS_MAX)).tone("wide")
+        });
 
     let mut section = Section::of(table.or(l10n.tr("nothing")));
     section.facts =

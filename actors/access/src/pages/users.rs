@@ -2,6 +2,7 @@
 
 use actix_web::web::Query;
 use db::changes;
+use domain::search::SearchText;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use web::address::with_query;
@@ -108,9 +109,9 @@ async fn render_list(page: &AdminPage, search: &str, flash: Flash) -> HttpResult
     let all = people::all(&page.database.reader).await.map_err(HttpError::internal)?;
     let protected = second_factor::users(&page.database).await.map_err(HttpError::internal)?;
     let users = all.into_iter().filter_map(managed_user).filter(|user| user.grant.is_within(page));
+    let wanted = SearchText::new(search);
     let matches_search = |user: &ManagedUser| {
-        user.account.name.to_lowercase().contains(&search.to_lowercase())
-            || user.grant.stores.iter().any(|store| store.as_str() == search)
+        wanted.matches(&user.account.name) || user.grant.stores.iter().any(|store| store.as_str() == search)
     };
     let found: Vec<ManagedUser> = users.filter(matches_search).collect();
 

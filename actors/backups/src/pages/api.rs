@@ -26,7 +26,8 @@ pub(super) fn routes() -> [GuardedRoute; 5] {
     [
         get("/api/v1/backups", Some(ViewStores), status, "The scheduled backups, newest first, and the last restore."),
         post("/api/v1/backups", Some(OperateNode), back_up, "Make a backup now.").repeatable(),
-        post("/api/v1/backups/rehearsal", Some(OperateNode), rehearse, "Fetch the newest backup and check all of it.").repeatable(),
+        post("/api/v1/backups/rehearsal", Some(OperateNode), rehearse, "Fetch the newest backup and check all of it.")
+            .repeatable(),
         // Its answer has the recovery key, which must not be kept.
         put("/api/v1/backups/place", Some(RIGHT), choose_place, "Choose where encrypted backups go.").repeatable(),
         get(

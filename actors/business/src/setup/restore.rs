@@ -8,6 +8,7 @@ use chrono::NaiveDateTime;
 use domain::validation::ValidationError;
 use domain::{require, validation_error};
 use runtime::clock::Clock;
+use sheets::cell::DateOrder;
 use web::console::{self, WizardFrame};
 use web::forms::FormData;
 use web::http_error::{HttpError, HttpResult};
@@ -111,7 +112,7 @@ impl RestoreRequest {
         }
         require!(!form.value("place").is_empty(), "place", "bad-backup-none");
         let until = Some(form.value("until")).filter(|typed| !typed.is_empty());
-        let until = until.map(|typed| NaiveDateTime::parse_from_str(typed, "%Y-%m-%dT%H:%M")).transpose();
+        let until = until.map(|typed| sheets::cell::moment(typed, DateOrder::Unknown)).transpose();
         let text = |name| form.value(name).to_owned();
         Ok(RestoreRequest {
             place: text("place"),

@@ -2,10 +2,9 @@
 
 use std::rc::Rc;
 
+use domain::search::SearchText;
 use web::components::{PageLink, Panel, PanelRow, StatusTone};
-use web::contributions::{
-    ChecklistStep, Contribution, ContributionResult, InboxEntry, PageTopic, SEARCH_HITS_MAX, SearchText,
-};
+use web::contributions::{ChecklistStep, Contribution, ContributionResult, InboxEntry, PageTopic, SEARCH_HITS_MAX};
 use web::page::Page;
 use web::rights::ViewStores;
 

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use actix_web::web::Query;
 use askama::Template;
+use domain::search::SearchText;
 use messages::v1::business::{Directory, StoreRecord};
 use sea_orm::DbErr;
 use serde::Deserialize;
@@ -54,11 +55,9 @@ impl StoreFilter {
 
     /// The matching stores by name.
     fn stores<'a>(&self, directory: &'a Directory, visible: &StoreScope) -> Vec<&'a StoreRecord> {
-        let search = self.q.trim().to_lowercase();
-        let is_found = |store: &StoreRecord| {
-            let texts = [store.name.as_str(), store.code.as_str(), &store.address];
-            search.is_empty() || texts.iter().any(|text| text.to_lowercase().contains(&search))
-        };
+        let search = SearchText::new(&self.q);
+        let is_found =
+            |store: &StoreRecord| search.matches(&format!("{} {} {}", store.name, store.code, store.address));
         let listed = directory.stores.values().filter(|store| store.is_closed != self.closed.is_empty());
         let mut found: Vec<_> = listed.filter(|store| visible.has(store.code.as_str()) && is_found(store)).collect();
         found.sort_by_cached_key(|store| store.name.to_lowercase());

@@ -126,7 +126,7 @@ pub(crate) fn form(form: &FormDialog, view: &TillView, texts: &ScreenTexts) -> D
 
 fn fields(form: &FormDialog, texts: &ScreenTexts) -> Vec<DialogRow> {
     let rows = form.fields.iter().enumerate().map(|(index, field)| DialogRow::Field {
-        label: texts.tr(field.label),
+        label: texts.tr_with(field.label, [("pattern", texts.date_pattern().into())]),
         value: match field.kind {
             DialogFieldKind::Pin => "•".repeat(field.value.as_str().chars().count()),
             _ => field.value.as_str().to_owned(),

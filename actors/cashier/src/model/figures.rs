@@ -4,6 +4,7 @@ use domain::money::Money;
 use domain::receipt::ReceiptKind;
 use domain::sale_error::ErrorDetails;
 use domain::tender::{TenderKind, Wallet};
+use domain::text::masked;
 use messages::v1::accounts::Identification;
 use messages::v1::receipt::{Receipt, ReceiptLine, ReceiptTender};
 use messages::v1::view::{CustomerAccount, TillView};
@@ -275,15 +276,6 @@ fn account_notes(receipt: &Receipt, texts: &ScreenTexts) -> Vec<String> {
     });
     let balance = points.and_then(|points| points.balance).map(|balance| labelled(texts, "points-now", balance));
     earned.into_iter().chain(cards).chain(balance).collect()
-}
-
-/// Only the last digits of a card or phone number, since others can see the screen.
-pub(crate) fn masked(number: &str) -> String {
-    const VISIBLE_DIGITS: usize = 4;
-    let hidden = number.chars().count().saturating_sub(VISIBLE_DIGITS);
-    let mut text = "*".to_owned();
-    text.extend(number.chars().skip(hidden));
-    text
 }
 
 fn customer(view: &TillView, texts: &ScreenTexts) -> String {

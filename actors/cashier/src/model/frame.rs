@@ -7,6 +7,7 @@ use domain::money::Money;
 use domain::reason::{Reason, ReasonKind};
 use domain::receipt::{PriceVat, ReceiptKind};
 use domain::rounding::line_amount;
+use domain::text::shortened;
 use messages::v1::licence::NextShift;
 use messages::v1::receipt::ReceiptLine;
 use messages::v1::view::{FiscalWarning, StatusLight, TillMode, TillView};
@@ -24,19 +25,16 @@ const BUSY_SHOWN_AFTER: Duration = Duration::from_millis(700);
 const NAME_CHARS_MAX: usize = 20;
 
 pub(super) fn place(view: &TillView, texts: &ScreenTexts) -> String {
-    let store = view.place.store_name.as_deref().map_or_else(|| view.store.to_string(), shortened);
+    let store = view.place.store_name.as_deref().map_or_else(|| view.store.to_string(), short_name);
     let numbered = || texts.tr_with("till-number", [("n", view.till.0.into())]);
-    let till = view.place.till_name.as_deref().map_or_else(numbered, shortened);
+    let till = view.place.till_name.as_deref().map_or_else(numbered, short_name);
     let operator = view.operator.clone().unwrap_or_else(|| texts.tr("nobody"));
     let training = if view.training { texts.tr("mode-training") + " ▸ " } else { String::new() };
     format!("{training}{store} ▸ {till} ▸ {operator}")
 }
 
-fn shortened(name: &str) -> String {
-    if name.chars().count() <= NAME_CHARS_MAX {
-        return name.to_owned();
-    }
-    name.chars().take(NAME_CHARS_MAX - 1).chain(['…']).collect()
+fn short_name(name: &str) -> String {
+    shortened(name, NAME_CHARS_MAX - 1)
 }
 
 pub(super) fn document(view: &TillView, texts: &ScreenTexts, now: DateTime<FixedOffset>) -> String {

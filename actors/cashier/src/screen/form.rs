@@ -10,12 +10,15 @@ use domain::tender::TenderKind;
 use messages::v1::orders::{CustomerOrderCommand, NewOrderAtTill};
 use messages::v1::till::{PromptAnswer, SelfServiceCommand, TillCommand};
 use messages::v1::view::{TillMode, TillView};
+use sheets::cell::DateOrder;
 use tui::entry::{self, InputLine, ParsedInput};
 use tui::input::ScreenEffect;
 use tui::key::{KeyCode, KeyEvent};
 
 use super::typing::PendingLookup;
 use super::{DialogFieldKind, FormKind, Screen, ScreenPage};
+
+const DATE_SEPARATORS: [char; 4] = ['.', ',', '/', '-'];
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DialogField {
@@ -34,6 +37,7 @@ pub struct FormDialog {
     pub subject: String,
     /// The first field holds a proposal or a refused code, which the first key of a touch screen replaces.
     pub(super) is_replaceable: bool,
+    pub(super) date_order: DateOrder,
 }
 
 impl Default for FormDialog {
@@ -48,6 +52,7 @@ impl FormDialog {
         let field = |&(kind, label)| DialogField { kind, label, value: InputLine::default() };
         FormDialog {
             kind,
+            date_order: DateOrder::DayFirst,
             fields: fields.iter().map(field).collect(),
             at: 0,
             subject: String::new(),
@@ -127,7 +132,7 @@ impl FormDialog {
             FormKind::PlaceOrder(kind) => {
                 let text = |at: usize| self.fields[at].value.as_str().trim().to_owned();
                 let customer = OrderCustomer { name: text(0), phone: text(1), ..OrderCustomer::default() };
-                let due = typed_date(&self.text(DialogFieldKind::Date));
+                let due = typed_date(&self.text(DialogFieldKind::Date), self.date_order);
                 TillCommand::Order(CustomerOrderCommand::Place(NewOrderAtTill { kind, customer, due, deposit: amount }))
             }
             FormKind::Deposit => {
@@ -152,7 +157,7 @@ impl FormDialog {
                 TillCommand::NameBuyer(Buyer { contact: text(0), name: text(1), tax_number: text(2) })
             }
             FormKind::Correction => {
-                let date = typed_date(&self.text(DialogFieldKind::Date))?;
+                let date = typed_date(&self.text(DialogFieldKind::Date), self.date_order)?;
                 TillCommand::DeclareCorrection(CorrectionBasis { date, order: reason })
             }
             FormKind::Park => TillCommand::Park { name: reason },
@@ -212,7 +217,7 @@ impl FormDialog {
                 // An earlier field may have been left with ↓ or Tab.
                 for (index, field) in self.fields[..=self.at].iter_mut().enumerate() {
                     let is_left_out = field.value.is_empty() && kind.may_leave_empty(index);
-                    if let Some(code) = error_code(field).filter(|_| !is_left_out) {
+                    if let Some(code) = error_code(field, self.date_order).filter(|_| !is_left_out) {
                         self.at = index;
                         field.value.clear();
                         return FormStep::Invalid(code);
@@ -231,26 +236,27 @@ impl FormDialog {
     }
 }
 
-fn typed_date(text: &str) -> Option<NaiveDate> {
-    // The parser would take "26" for the year 26.
-    let has_full_year = text.rsplit(['.', ',']).next()?.len() == 4;
-    NaiveDate::parse_from_str(&text.replace(',', "."), "%d.%m.%Y").ok().filter(|_| has_full_year)
+/// A keypad has no slash, so its point and comma stand for one.
+fn typed_date(text: &str, order: DateOrder) -> Option<NaiveDate> {
+    let has_full_year = text.split(DATE_SEPARATORS).any(|part| part.len() == 4);
+    sheets::cell::date(&text.replace(DATE_SEPARATORS, "/"), order).ok().filter(|_| has_full_year)
 }
 
-fn error_code(field: &DialogField) -> Option<&'static str> {
+fn error_code(field: &DialogField, date_order: DateOrder) -> Option<&'static str> {
     let text = field.value.as_str();
     match field.kind {
         DialogFieldKind::Amount if entry::amount(text).is_none() => Some("bad_amount"),
         DialogFieldKind::Percent if entry::hundredths(text).is_none() => Some("bad_percent"),
         DialogFieldKind::Quantity if entry::quantity(text).is_none() => Some("bad_quantity"),
-        DialogFieldKind::Date if typed_date(text).is_none() => Some("bad_date"),
+        DialogFieldKind::Date if typed_date(text, date_order).is_none() => Some("bad_date"),
         _ => None,
     }
 }
 
 fn accepts_char(kind: DialogFieldKind, c: char) -> bool {
     match kind {
-        DialogFieldKind::Amount | DialogFieldKind::Percent | DialogFieldKind::Quantity | DialogFieldKind::Date => {
+        DialogFieldKind::Date => c.is_ascii_digit() || DATE_SEPARATORS.contains(&c),
+        DialogFieldKind::Amount | DialogFieldKind::Percent | DialogFieldKind::Quantity => {
             c.is_ascii_digit() || c == '.' || c == ','
         }
         DialogFieldKind::Operator | DialogFieldKind::Pin | DialogFieldKind::Reason | DialogFieldKind::Code => {
@@ -262,6 +268,7 @@ fn accepts_char(kind: DialogFieldKind, c: char) -> bool {
 impl Screen {
     pub(super) fn key_on_form(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
         let ScreenPage::Form(form) = &mut self.page else { return None };
+        form.date_order = self.date_order;
         let is_part_of_payment =
             matches!(form.kind, FormKind::Gift { .. } | FormKind::Burn | FormKind::Buyer { is_on_payment: true });
         let empty = form.fields.get(form.at).is_none_or(|field| field.value.is_empty());

@@ -4,7 +4,7 @@ use domain::receipt::fiscal::{Buyer, CorrectionBasis};
 use messages::v1::till::TillCommand;
 use web::texts::Language;
 
-use super::fixture::{Fingers, check, pressed, sale, text};
+use super::fixture::{Fingers, check, place, pressed, sale, text};
 
 #[tokio::test]
 async fn the_buyer_is_named_on_the_sale_and_on_the_payment_screen() {
@@ -27,4 +27,16 @@ async fn a_correction_needs_a_whole_date() {
     let commands = Fingers::on(sale()).press("<F8>720.11.2026<Enter>12-34<Enter>").await;
     assert_eq!(commands, [TillCommand::DeclareCorrection(basis)]);
     assert_eq!(Fingers::on(sale()).refused("<F8>720.11.26<Enter>").await, ["bad_date"]);
+}
+
+#[tokio::test]
+async fn a_date_is_typed_in_the_order_of_its_country() {
+    for (country, pattern, typed) in [("US", "MM.DD.YYYY", "04.03.2026"), ("GB", "DD.MM.YYYY", "3/4/2026")] {
+        let mut view = sale();
+        view.place = place(country, "USD", "en");
+        let mut fingers = pressed(view, "<F8>7").await;
+        assert!(text(&fingers, Language::En).contains(pattern));
+        let basis = CorrectionBasis { date: "2026-04-03".parse().unwrap(), order: "1".into() };
+        assert_eq!(fingers.press(&format!("{typed}<Enter>1<Enter>")).await, [TillCommand::DeclareCorrection(basis)]);
+    }
 }

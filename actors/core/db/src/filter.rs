@@ -1,11 +1,12 @@
 //! The condition of a search whose parts depend on what was asked for. Values are always bound.
 
+use std::collections::HashMap;
+use std::sync::LazyLock;
+
+use domain::search::{SearchText, fold};
 use sea_orm::{DbBackend, Value};
 
 use crate::Executor;
-
-const SEARCH_CHARS_MAX: usize = 200;
-const APOSTROPHES: &str = "'’‘ʼ`";
 
 #[derive(Debug)]
 pub struct SqlFilter {
@@ -41,62 +42,61 @@ impl SqlFilter {
         self.sql += &format!(" AND {column} IN ({})", placeholders.join(", "));
     }
 
-    /// Binds `word`, and returns the condition that `column` has it. Both must be folded already, which makes this
-    /// several times as fast as [`SqlFilter::contains`].
-    pub fn has_folded(&mut self, column: &str, word: &str) -> String {
+    /// Returns the condition that `column` has all the words of `text`. The column must hold what [`fold`] gives, which
+    /// makes this several times as fast as [`SqlFilter::contains`].
+    pub fn has_words(&mut self, column: &str, text: &SearchText) -> String {
+        let conditions = text.words().iter().map(|word| self.like(column, word));
+        Vec::from_iter(conditions.chain(text.is_empty().then(|| "1 = 1".to_owned()))).join(" AND ")
+    }
+
+    fn like(&mut self, column: &str, word: &str) -> String {
         let pattern = format!("%{}%", word.replace('!', "!!").replace('%', "!%").replace('_', "!_"));
         // SQLite checks the escape character again for every row. Without one, PostgreSQL takes a backslash for it.
         let escape = if pattern.contains(['!', '\\']) { " ESCAPE '!'" } else { "" };
         format!("{column} LIKE {}{escape}", self.bind(pattern))
     }
 
-    /// One of the columns has the first 200 characters of `text` in it, in any case and with any kind of apostrophe.
-    /// SQLite folds only Latin letters and PostgreSQL goes by its locale, so the pattern spells out each letter's forms.
+    /// Each word of `text` is in one of the columns, which hold texts as they were typed.
+    /// Neither database folds as we do, so the pattern spells out each letter's forms.
     pub fn contains(&mut self, db: &dyn Executor, columns: &[&str], text: &str) {
-        if text.is_empty() {
-            return;
-        }
         let backend = db.backend();
         let is_sqlite = backend == DbBackend::Sqlite;
-        let pattern: String =
-            text.chars().take(SEARCH_CHARS_MAX).map(|letter| letter_pattern(letter, backend)).collect();
         let operator = if is_sqlite { "GLOB" } else { "~" };
-        let placeholder = self.bind(if is_sqlite { format!("*{pattern}*") } else { pattern });
-        let conditions = Vec::from_iter(columns.iter().map(|column| format!("{column} {operator} {placeholder}")));
-        self.sql += &format!(" AND ({})", conditions.join(" OR "));
+        let joined = format!(
+            "({})",
+            Vec::from_iter(columns.iter().map(|column| format!("COALESCE({column}, '')"))).join(" || ' ' || ")
+        );
+        for word in SearchText::new(text).words() {
+            let pattern = String::from_iter(word.chars().map(|letter| letter_pattern(letter, backend)));
+            let placeholder = self.bind(if is_sqlite { format!("*{pattern}*") } else { pattern });
+            self.sql += &format!(" AND {} {operator} {placeholder}", with_signs_folded(&joined, word));
+        }
     }
 }
 
-/// Returns a pattern for all forms of `letter`: a glob for SQLite, and a regular expression for PostgreSQL.
+/// Returns SQL for `column` without the signs that `word` has lost, and with its letters that fold into two spelt out.
+fn with_signs_folded(column: &str, word: &str) -> String {
+    let signs = "'’ʼ-–ßæÆœŒ".chars().map(String::from).filter(|sign| !word.contains(sign));
+    signs.fold(column.to_owned(), |column, sign| match fold(&sign) {
+        folded if word.contains(&folded) => format!("REPLACE({column}, '{}', '{folded}')", sign.replace('\'', "''")),
+        _ => column,
+    })
+}
+
+/// Returns a pattern for all forms of a folded `letter`: a glob for SQLite, and a regular expression for PostgreSQL.
 fn letter_pattern(letter: char, backend: DbBackend) -> String {
-    match letter {
-        '^' | ']' | '\\' if backend == DbBackend::Sqlite => letter.to_string(),
-        '^' | ']' | '\\' => format!("\\{letter}"),
-        _ if APOSTROPHES.contains(letter) => format!("[{APOSTROPHES}]"),
-        'е' | 'Е' | 'ё' | 'Ё' => "[еЕёЁ]".to_owned(),
-        _ if letter.is_alphabetic() => format!("[{letter}{}{}]", letter.to_lowercase(), letter.to_uppercase()),
+    static FORMS: LazyLock<HashMap<String, String>> = LazyLock::new(|| {
+        let mut forms = HashMap::<String, String>::new();
+        for form in ('A'..='\u{4ff}').chain('\u{1ea0}'..='\u{1ef9}').filter(|form| form.is_alphabetic()) {
+            forms.entry(fold(&form.to_string())).or_default().push(form);
+        }
+        forms
+    });
+    match (letter, FORMS.get(&letter.to_string())) {
+        ('^' | ']' | '\\', _) if backend == DbBackend::Sqlite => letter.to_string(),
+        ('^' | ']' | '\\', _) => format!("\\{letter}"),
+        (_, Some(forms)) => format!("[{forms}]"),
+        _ if letter.is_alphabetic() => format!("[{letter}{}]", letter.to_uppercase()),
         _ => format!("[{letter}]"),
     }
-}
-
-/// Finds what [`SqlFilter::contains`] would, in texts that the database cannot read.
-pub(crate) struct SearchedText(String);
-
-impl SearchedText {
-    pub(crate) fn new(text: &str) -> SearchedText {
-        SearchedText(folded(text.chars().take(SEARCH_CHARS_MAX)))
-    }
-
-    pub(crate) fn is_in(&self, text: &str) -> bool {
-        self.0.is_empty() || folded(text.chars()).contains(&self.0)
-    }
-}
-
-fn folded(letters: impl Iterator<Item = char>) -> String {
-    let fold = |letter| match letter {
-        'ё' => 'е',
-        _ if APOSTROPHES.contains(letter) => '\'',
-        _ => letter,
-    };
-    letters.flat_map(char::to_lowercase).map(fold).collect()
 }

@@ -3,6 +3,7 @@
 //! Copies of it outlive a restore. An action that a copy has and the restored database lacks is done again if it says
 //! how, and is otherwise listed for people to enter again.
 
+use domain::text::shortened_line;
 use migrations::shared::trail_action;
 use sea_orm::{DbErr, EntityTrait, Set};
 use serde::{Deserialize, Serialize};
@@ -77,18 +78,9 @@ impl Redo {
     }
 }
 
-fn shortened(text: &str) -> String {
-    let plain = text.chars().map(|letter| if letter.is_control() { ' ' } else { letter });
-    let mut short: String = plain.take(TEXT_CHARS_MAX).collect();
-    if text.chars().nth(TEXT_CHARS_MAX).is_some() {
-        short.push('…');
-    }
-    short
-}
-
 fn abridged(value: &Value) -> Value {
     match value {
-        Value::String(text) => shortened(text).into(),
+        Value::String(text) => shortened_line(text, TEXT_CHARS_MAX).into(),
         Value::Array(items) => {
             let mut short: Vec<Value> = items.iter().take(LIST_ITEMS_MAX).map(abridged).collect();
             if items.len() > LIST_ITEMS_MAX {
@@ -108,8 +100,8 @@ impl TrailAction {
             id: Uuid::now_v7().simple().to_string(),
             at_ms: chrono::Utc::now().timestamp_millis(),
             area: area.to_owned(),
-            verb: shortened(verb),
-            subject: shortened(subject),
+            verb: shortened_line(verb, TEXT_CHARS_MAX),
+            subject: shortened_line(subject, TEXT_CHARS_MAX),
             ..TrailAction::default()
         }
     }
@@ -121,12 +113,12 @@ impl TrailAction {
 
     #[must_use]
     pub fn by(self, who: &str) -> TrailAction {
-        TrailAction { who: shortened(who), ..self }
+        TrailAction { who: shortened_line(who, TEXT_CHARS_MAX), ..self }
     }
 
     #[must_use]
     pub fn with_details(self, details: &str) -> TrailAction {
-        TrailAction { details: shortened(details), ..self }
+        TrailAction { details: shortened_line(details, TEXT_CHARS_MAX), ..self }
     }
 
     /// Lists are cut to 200 items.

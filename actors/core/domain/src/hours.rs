@@ -36,11 +36,37 @@ impl Hours {
     }
 }
 
+/// Reads a time of day as people type it: "19:45", "19.45", "19:45:30", "1945", "7:45 PM" or "7pm".
+pub fn read_time(typed: &str) -> Option<NaiveTime> {
+    let typed = typed.trim().to_ascii_lowercase();
+    let (digits, half) = typed.split_at(typed.find(['a', 'p']).unwrap_or(typed.len()));
+    let digits = digits.trim_end();
+    let mut parts = Vec::from_iter(digits.split([':', '.', ',']));
+    if parts.len() == 1 && (3..=4).contains(&digits.len()) {
+        parts = <[&str; 2]>::from(digits.split_at_checked(digits.len() - 2)?).to_vec();
+    }
+
+    let number = |part: &&str| part.parse().ok().filter(|_| part.len() <= 2 && !part.starts_with('+'));
+    let (hour, minute, second): (u32, u32, u32) = match parts.iter().map(number).collect::<Option<Vec<_>>>()?[..] {
+        [hour] if !half.is_empty() => (hour, 0, 0),
+        [hour, minute] => (hour, minute, 0),
+        [hour, minute, second] => (hour, minute, second),
+        _ => return None,
+    };
+    let hour = match (half.replace('.', "").as_str(), hour) {
+        ("", _) => hour,
+        ("am", 1..=12) => hour % 12,
+        ("pm", 1..=12) => hour % 12 + 12,
+        _ => return None,
+    };
+    NaiveTime::from_hms_opt(hour, minute, second)
+}
+
 impl FromStr for Hours {
     type Err = NotHours;
     fn from_str(text: &str) -> Result<Hours, NotHours> {
         let minute = |text: &str| {
-            let time = NaiveTime::parse_from_str(text, "%H:%M").ok()?;
+            let time = read_time(text)?;
             u16::try_from(time.num_seconds_from_midnight() / 60).ok()
         };
         let end = |text: &str| if text == "24:00" { Some(0) } else { minute(text) };

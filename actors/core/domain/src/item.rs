@@ -395,31 +395,6 @@ pub fn read_pack(text: &str) -> Result<PackBarcode, ValidationError> {
     text.parse().map_err(|_| validation_error!("", "bad-pack-text", given = format!("{text:.80}")))
 }
 
-/// A name or a search text as searches compare it: its [`word_form`], with one kind of apostrophe.
-pub fn search_form(text: &str) -> String {
-    const APOSTROPHES: [char; 4] = ['’', '‘', 'ʼ', '`'];
-    let words = word_form(text);
-    if words.contains(APOSTROPHES) { words.replace(APOSTROPHES, "'") } else { words }
-}
-
-/// What a till's index of words is made of: the text in lower case, "ё" as "е", without invisible characters, and with
-/// one plain space between words. Indexes are stored, so this form must not change.
-pub fn word_form(text: &str) -> String {
-    // A search calls this for every line of every receipt, so it takes one pass.
-    let mut form = String::with_capacity(text.len());
-    for letter in text.to_lowercase().chars() {
-        match letter {
-            '\u{ad}' | '\u{200b}' | '\u{2060}' | '\u{feff}' => {}
-            'ё' => form.push('е'),
-            _ if !letter.is_whitespace() => form.push(letter),
-            _ if form.is_empty() || form.ends_with(' ') => {}
-            _ => form.push(' '),
-        }
-    }
-    form.truncate(form.trim_end().len());
-    form
-}
-
 pub fn check_code(field: &str, code: &ItemCode) -> Result<(), ValidationError> {
     require!(is_plain(&code.0, CODE_CHARS_MAX), field, "bad-item-code", given = code);
     Ok(())

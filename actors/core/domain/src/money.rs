@@ -9,10 +9,8 @@ use rust_decimal::prelude::ToPrimitive;
 use crate::fixed_point::fixed_point;
 
 mod price;
-mod typed;
 
 pub use price::{NotPrice, Price};
-pub use typed::plain_amount;
 
 /// An amount in minor units. Written and read in major units with two decimals ("232.30").
 ///

@@ -1,5 +1,7 @@
 //! What a node does with the documents it receives.
 
+use std::sync::Arc;
+
 use db::{Executor, SelectExt};
 use domain::ids::{StoreId, TillAddress, TillId};
 use futures_util::future::BoxFuture;
@@ -87,9 +89,70 @@ pub trait Apply: Send + Sync + 'static {
     ) -> BoxFuture<'a, Result<Vec<ApplyOutcome>, DbErr>>;
 
     /// The head office awaits this before it begins a transaction. A feature that has fallen behind may slow the stores
-    /// down here, for a limited time. A wrapper must pass the call on.
+    /// down here, for a limited time.
     fn ready(&self) -> BoxFuture<'_, ()> {
         Box::pin(async {})
+    }
+}
+
+/// A feature's part in the transaction that applies documents.
+pub trait DocumentHook: Send + Sync + 'static {
+    /// It gets the documents of a batch that were applied, in order. An error aborts the whole batch.
+    fn applied<'a>(
+        &'a self,
+        transaction: &'a DatabaseTransaction,
+        documents: &'a [&'a IncomingDocument],
+    ) -> BoxFuture<'a, Result<(), DbErr>>;
+
+    /// See [`Apply::ready`].
+    fn ready(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async {})
+    }
+}
+
+/// Applies documents to the ledger, and then shows them to each hook. No hook depends on another.
+#[derive(Clone)]
+pub struct DocumentPipeline {
+    ledger: Arc<dyn Apply>,
+    hooks: Vec<Arc<dyn DocumentHook>>,
+}
+
+impl DocumentPipeline {
+    pub fn new(ledger: impl Apply) -> DocumentPipeline {
+        DocumentPipeline { ledger: Arc::new(ledger), hooks: Vec::new() }
+    }
+
+    pub fn add(&mut self, hook: Arc<dyn DocumentHook>) {
+        self.hooks.push(hook);
+    }
+}
+
+impl Apply for DocumentPipeline {
+    fn apply<'a>(
+        &'a self,
+        transaction: &'a DatabaseTransaction,
+        batch: &'a [IncomingDocument],
+    ) -> BoxFuture<'a, Result<Vec<ApplyOutcome>, DbErr>> {
+        Box::pin(async move {
+            let outcomes = self.ledger.apply(transaction, batch).await?;
+            let mut applied = Vec::with_capacity(batch.len());
+            for (document, outcome) in batch.iter().zip(&outcomes) {
+                applied.extend((*outcome == ApplyOutcome::Applied).then_some(document));
+            }
+            for hook in &self.hooks {
+                hook.applied(transaction, &applied).await?;
+            }
+            Ok(outcomes)
+        })
+    }
+
+    fn ready(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            for hook in &self.hooks {
+                hook.ready().await;
+            }
+            self.ledger.ready().await;
+        })
     }
 }
 

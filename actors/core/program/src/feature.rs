@@ -8,7 +8,7 @@ use db::database::Database;
 use db::partitions::PartitionShare;
 use db::secrets::SecretBox;
 use link::admit::Admit;
-use link::apply::Apply;
+use link::apply::DocumentPipeline;
 use link::datasets::table::TableDatasets;
 use link::downlinks::{DownlinkSettings, Downlinks};
 use link::notifier::Notifier;
@@ -24,9 +24,11 @@ use tokio::sync::watch;
 use web::rights::{Right, RightRegistry};
 use web::site::{Pages, Site};
 
-use crate::idempotency::StoredAnswers;
 use crate::commands::{Commands, RunCommand};
 use crate::directory::DirectoryCache;
+use crate::events::EventPublisher;
+use crate::idempotency::StoredAnswers;
+use crate::mail::Mailer;
 use crate::recovery::{FeatureRecovery, RestoreSteps, TrailWriter};
 use crate::settings::{ConfigSection, ConfigSections};
 use crate::storage::StorageCheck;
@@ -59,8 +61,10 @@ pub struct NodeContext {
     pub datasets_changed: Notifier,
     /// The business, its stores and their tills.
     pub directory: DirectoryCache,
-    /// Applies documents from below. A feature that starts before the links may wrap it to take its own kinds.
-    pub apply: Arc<dyn Apply>,
+    /// Applies documents from below. A feature that starts before the links may add a hook to it.
+    pub apply: DocumentPipeline,
+    pub events: EventPublisher,
+    pub mailer: Mailer,
     /// Answers requests from below. Only a feature that starts before the links can add its routes.
     pub requests: RequestRouter,
     pub trail: TrailWriter,
@@ -170,10 +174,10 @@ impl NodeContext {
         site.with_directory(self.directory.subscribe()).with_answers(Arc::new(answers))
     }
 
-    /// A factory for the actor of the links, with the handlers as features have wrapped them by now.
+    /// A factory for the actor of the links, with the handlers that features have added by now.
     pub fn downlinks(&self, settings: DownlinkSettings, admit: Arc<dyn Admit>) -> impl Fn() -> Downlinks + use<> {
         let database = self.database.clone();
-        let apply = self.apply.clone();
+        let apply = Arc::new(self.apply.clone());
         let answer = Arc::new(self.requests.clone());
         let changed = self.datasets_changed.clone();
         let committed = self.committed.clone();

@@ -44,7 +44,11 @@ fn is_repeat(earlier: &Model, request: &KeyedRequest) -> bool {
 }
 
 /// Takes the key, or returns the row of the request that has it. On PostgreSQL the insert waits for a rival's commit.
-async fn claim(transaction: &DatabaseTransaction, clock: &Clock, request: &KeyedRequest) -> Result<Option<Model>, DbErr> {
+async fn claim(
+    transaction: &DatabaseTransaction,
+    clock: &Clock,
+    request: &KeyedRequest,
+) -> Result<Option<Model>, DbErr> {
     let trusted_ms = clock.trusted().local().timestamp_millis();
     Entity::delete_many().filter(Column::ExpiresMs.lt(trusted_ms)).execute(transaction).await?;
 

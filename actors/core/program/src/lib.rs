@@ -4,11 +4,13 @@
 
 pub mod commands;
 pub mod directory;
+pub mod events;
 pub mod feature;
 pub mod hand_in;
 pub mod hq_location;
 pub mod http;
 pub mod idempotency;
+pub mod mail;
 mod memory;
 pub mod page_relay;
 pub mod recovery;

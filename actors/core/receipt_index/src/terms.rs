@@ -4,7 +4,8 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use chrono::{NaiveTime, Timelike};
-use domain::item::search_form;
+use domain::search::SearchText;
+use domain::text::name_form;
 use messages::v1::receipt::Receipt;
 use serde::{Deserialize, Serialize};
 use trade::receipts::StoredReceiptKind;
@@ -90,22 +91,14 @@ fn ending(number: &str) -> &str {
     number.char_indices().nth_back(ENDING_CHARS - 1).map_or(number, |(start, _)| &number[start..])
 }
 
-fn wording(code: &str, name: &str) -> String {
-    search_form(&[code, name].join(" "))
+/// Tells whether each of `words` is a part of a line's code or name.
+pub fn has_words(code: &str, name: &str, words: &SearchText) -> bool {
+    words.matches(&[code, name].join(" "))
 }
 
-/// Tells whether each of `words`, which are in their search form, is a part of a line's code or name.
-pub fn has_words(code: &str, name: &str, words: &str) -> bool {
-    contains_all(&wording(code, name), words)
-}
-
-fn contains_all(wording: &str, words: &str) -> bool {
-    words.split(' ').all(|word| wording.contains(word))
-}
-
-/// A search form has no line break, so the first one ends it.
+/// The form of a name has no line break, so the first one ends it.
 pub(crate) fn item_term(code: &str, name: &str) -> String {
-    wording(code, name) + "\n" + code
+    name_form(&[code, name].join(" ")) + "\n" + code
 }
 
 #[derive(Debug)]
@@ -113,7 +106,7 @@ enum TermPattern {
     OneOf(BTreeSet<String>),
     Ending(String),
     ItemCode(String),
-    ItemWords(String),
+    ItemWords(SearchText),
 }
 
 /// Selects the receipts that have a fitting term in one field.
@@ -144,8 +137,8 @@ impl SearchClause {
     }
 
     /// Selects as [`has_words`] does.
-    pub fn item_words(words: &str) -> SearchClause {
-        SearchClause { field: IndexField::Item, pattern: TermPattern::ItemWords(words.to_owned()) }
+    pub fn item_words(words: &SearchText) -> SearchClause {
+        SearchClause { field: IndexField::Item, pattern: TermPattern::ItemWords(words.clone()) }
     }
 
     pub(crate) fn accepts(&self, term: &str) -> bool {
@@ -153,9 +146,7 @@ impl SearchClause {
             TermPattern::OneOf(terms) => terms.contains(term),
             TermPattern::Ending(ending) => term.ends_with(ending),
             TermPattern::ItemCode(sought) => term.split_once('\n').is_some_and(|(_, code)| code == sought),
-            TermPattern::ItemWords(words) => {
-                term.split_once('\n').is_some_and(|(wording, _)| contains_all(wording, words))
-            }
+            TermPattern::ItemWords(words) => term.split_once('\n').is_some_and(|(wording, _)| words.matches(wording)),
         }
     }
 

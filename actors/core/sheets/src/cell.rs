@@ -19,7 +19,7 @@ use unicode_normalization::{UnicodeNormalization, is_nfc};
 
 use crate::excerpt;
 pub use currency::require_currency;
-pub use date::{DateOrder, date};
+pub use date::{DateOrder, date, moment};
 pub use number::DecimalMark;
 use number::{ParsedNumber, is_digits, unsigned};
 pub use quantity::{StatedQuantity, quantity, unit};
@@ -209,6 +209,28 @@ pub fn figure(cell: &str, decimals: DecimalMark) -> Result<Decimal, ValidationEr
         (DecimalMark::Point, DecimalMark::Unknown) => Ok(number.value),
         _ => Err(refused("bad-cell-thousands", cell)),
     }
+}
+
+/// Rewrites an amount that was typed at a till or into a form as a plain decimal: "£1,300.00" is "1300.00".
+///
+/// "1,300" is thirteen hundred in Toronto and one thirty in Kyiv. Like a text that is no amount, it is returned
+/// unchanged, so that parsing it fails. "1,459" becomes a price with three decimals.
+pub fn plain_amount(typed: &str) -> String {
+    let is_ambiguous = |number: &ParsedNumber| {
+        number.may_be_thousands && number.mark == DecimalMark::Comma && number.value.mantissa() % 10 == 0
+    };
+    // Spreadsheets write exponents, and people do not.
+    let number = amount(typed).filter(|number| !is_ambiguous(number) && !number.has_exponent);
+    number.map_or_else(|| typed.to_owned(), |number| number.value.to_string())
+}
+
+/// Reads a field that may be left empty. An error names the field.
+pub fn optional<T>(
+    field: &str,
+    text: &str,
+    read: impl FnOnce(&str) -> Result<T, ValidationError>,
+) -> Result<Option<T>, ValidationError> {
+    (!text.is_empty()).then(|| read(text)).transpose().map_err(|invalid| invalid.within(field, "."))
 }
 
 /// Returns the number before the only per cent sign of a text such as "Tax 15% S".

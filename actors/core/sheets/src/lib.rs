@@ -36,10 +36,7 @@ const EXCERPT_CHARS_MAX: usize = 80;
 
 /// The start of a text, short enough for a message and without control characters.
 pub fn excerpt(text: &str) -> String {
-    let mut letters = text.chars().map(|letter| if letter.is_control() { ' ' } else { letter });
-    let mut start: String = letters.by_ref().take(EXCERPT_CHARS_MAX).collect();
-    start.extend(letters.next().map(|_| '…'));
-    start
+    domain::text::shortened_line(text, EXCERPT_CHARS_MAX)
 }
 
 fn unreadable(error: impl ToString) -> ValidationError {

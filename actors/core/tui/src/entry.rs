@@ -1,7 +1,8 @@
 //! What is typed: a short line, and what it means on the sale screen.
 
-use domain::money::{Money, plain_amount};
+use domain::money::Money;
 use domain::quantity::Quantity;
+use sheets::cell::plain_amount;
 
 /// Longest line that may be typed or scanned, in characters: a marking code has under 150, the QR code of a receipt
 /// under 120.

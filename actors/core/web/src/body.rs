@@ -10,8 +10,8 @@ use std::future::{Ready, ready};
 use std::ops::Deref;
 use std::time::Duration;
 
-use actix_web::web::Bytes;
 use actix_web::dev::Payload;
+use actix_web::web::Bytes;
 use actix_web::{FromRequest, HttpMessage, HttpRequest};
 use futures_util::StreamExt;
 use futures_util::future::LocalBoxFuture;

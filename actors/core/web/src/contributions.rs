@@ -20,6 +20,8 @@ use crate::site::{Banner, Pages, Site};
 
 /// A page is drawn without a feature that takes longer.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
+/// The first search after a start waits for the catalogue to be read, because "nothing found" would be wrong.
+const SEARCH_TIMEOUT: Duration = Duration::from_secs(45);
 
 impl Pages {
     /// Lets the feature add to the pages of others. No route guards `contribute`, so it must itself check the
@@ -44,10 +46,11 @@ pub async fn gather(site: &Data<Site>, principal: &Principal, topic: PageTopic) 
         all.inbox.extend(site.banners(principal).into_iter().map(|banner| banner_entry(site, principal, banner)));
     }
 
+    let timeout = if matches!(topic, PageTopic::Search(_)) { SEARCH_TIMEOUT } else { ANSWER_TIMEOUT };
     let topic = Rc::new(topic);
     let contributors = site.features_for(principal).filter_map(|feature| feature.contributor.as_ref());
     let answers = contributors.map(|contribute| contribute(site.clone(), principal.clone(), topic.clone()));
-    for answer in join_all(answers.map(|answer| tokio::time::timeout(ANSWER_TIMEOUT, answer))).await {
+    for answer in join_all(answers.map(|answer| tokio::time::timeout(timeout, answer))).await {
         match answer {
             Ok(Ok(part)) => {
                 all.item_tabs.extend(part.item_tabs);

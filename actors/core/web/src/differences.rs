@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Map, Value, json};
 
-use crate::idempotency::FORM_ID;
 use crate::forms::{ACTION, FormData, stale};
+use crate::idempotency::FORM_ID;
 use crate::rights::RightRegistry;
 use crate::site::Site;
 use crate::texts::{Localizer, NOTHING, humanise};

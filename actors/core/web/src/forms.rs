@@ -9,10 +9,11 @@ pub mod stale;
 mod view;
 
 use domain::limits::AMOUNT_MAX;
-use domain::money::{Money, Price, plain_amount};
+use domain::money::{Money, Price};
 use domain::validation::ValidationError;
 use domain::vat::VatRate;
 use serde_json::{Map, Value};
+use sheets::cell::{DateOrder, plain_amount};
 
 use crate::http_error::HttpError;
 use crate::texts::{Language, Localizer};
@@ -284,8 +285,7 @@ fn value<'a>(field: &Field, form_data: &'a FormData) -> Result<Value, InvalidInp
                 amount(input.trim_end_matches(['%', ' '])).ok().and_then(|input| u32::try_from(input.minor()).ok());
             hundredths.ok_or(InvalidInput { key: "form-not-percent", input })?.into()
         }
-        FieldKind::Day => input
-            .parse::<chrono::NaiveDate>()
+        FieldKind::Day => sheets::cell::date(input, DateOrder::Unknown)
             .map_err(|_| InvalidInput { key: "form-not-day", input })?
             .to_string()
             .into(),

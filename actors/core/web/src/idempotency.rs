@@ -51,7 +51,9 @@ pub enum KeyState {
     /// The key came with another address or body.
     Taken,
     /// The first request is still running, or its server has stopped.
-    Unanswered { age: Duration },
+    Unanswered {
+        age: Duration,
+    },
     Answered(KeptAnswer),
 }
 

@@ -83,8 +83,7 @@ pub fn partial_document(routes: &[GuardedRoute]) -> Value {
 fn build(routes: &[GuardedRoute], reports: &ReportRegistry, mut schemas: SchemaSet) -> Value {
     let mut document = json!({ "openapi": "3.1.0", "paths": {} });
     for route in routes {
-        *operation_mut(&mut document, route) =
-            operation::describe(&path_of(route), route, reports, &mut schemas);
+        *operation_mut(&mut document, route) = operation::describe(&path_of(route), route, reports, &mut schemas);
     }
     document["components"]["schemas"] = schemas.into_components().into();
     document["components"]["securitySchemes"]["token"] = json!({ "type": "http", "scheme": "bearer" });

@@ -12,11 +12,11 @@ use actix_web::middleware::{Next, from_fn};
 use actix_web::{Error, HttpMessage, HttpRequest, Route, web};
 use futures_util::future::BoxFuture;
 
-use crate::idempotency::{self, RepeatRule};
 use crate::authentication::Principal;
 pub use crate::body_limits::{BodyLimits, announces_more_than};
 use crate::forms::FormData;
 use crate::http_error::HttpError;
+use crate::idempotency::{self, RepeatRule};
 use crate::openapi::operation::OperationSource;
 use crate::rights::Right;
 use crate::route_scope::{RouteScope, StoreOrigin};
@@ -39,7 +39,17 @@ pub struct GuardedRoute {
 impl GuardedRoute {
     fn new(method: &'static str, path: &'static str, right: Option<Right>, route: Route) -> GuardedRoute {
         let repeats = if method == "GET" { RepeatRule::Repeatable } else { RepeatRule::KeptAnswer };
-        GuardedRoute { method, path, right, is_for_stores: false, repeats, origin: None, observer: None, operation: None, route }
+        GuardedRoute {
+            method,
+            path,
+            right,
+            is_for_stores: false,
+            repeats,
+            origin: None,
+            observer: None,
+            operation: None,
+            route,
+        }
     }
 
     /// Declares that a second run does no harm, so that the route takes no idempotency key.

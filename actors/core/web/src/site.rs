@@ -10,11 +10,11 @@ use messages::v1::business::Directory;
 use runtime::clock::Clock;
 use tokio::sync::watch;
 
-use crate::idempotency::AnswerStore;
 use crate::app_state::AppState;
 use crate::authentication::Principal;
 use crate::components::KeyFigure;
 use crate::contributions::topic::{ContributionFuture, PageTopic};
+use crate::idempotency::AnswerStore;
 use crate::live::StreamSlots;
 use crate::menu::{MenuGroup, MenuItem, MenuLine};
 use crate::report::ReportRegistry;

@@ -2,9 +2,9 @@
 
 use std::cmp::Reverse;
 
+use domain::search::sort_key;
 use messages::v1::business::Directory;
 
-use crate::contributions::SearchText;
 use crate::report::{ReportCell, ReportTable};
 use crate::table::{Column, SortDirection, SortLink, Table};
 use crate::texts::Localizer;
@@ -30,10 +30,8 @@ impl SortKey {
             ReportCell::Money(amount) => SortKey::Number(amount.minor()),
             ReportCell::Text(text) if text.is_empty() => SortKey::Empty,
             // Tills, shifts and cashiers have numbers as text, and 9 comes before 10.
-            ReportCell::Text(text) => {
-                text.parse().map_or_else(|_| SortKey::Text(SearchText::fold(text)), SortKey::Number)
-            }
-            ReportCell::Word(word) => SortKey::Text(SearchText::fold(&l10n.word(word))),
+            ReportCell::Text(text) => text.parse().map_or_else(|_| SortKey::Text(sort_key(text)), SortKey::Number),
+            ReportCell::Word(word) => SortKey::Text(sort_key(&l10n.word(word))),
         }
     }
 }

@@ -6,8 +6,9 @@ use std::path::Path;
 use std::sync::Arc;
 
 use chrono::{DateTime, FixedOffset};
-use domain::item::{Item, search_form};
+use domain::item::Item;
 use domain::quantity::Unit;
+use domain::text::name_form;
 use domain::validation::{ValidationError, check_count};
 use domain::vat::VatRate;
 use domain::{barcode, validation_error};
@@ -275,7 +276,7 @@ impl Comparison<'_> {
 
     /// The codes of the stored items that have one of these barcodes or names.
     async fn find(&mut self, field: &'static str, texts: &[String]) -> Result<Vec<String>, PublishError> {
-        let key = if field == "name" { search_form } else { barcode::key };
+        let key = if field == "name" { name_form } else { barcode::key };
         if !self.finders.contains_key(field) {
             let mut index = KeyIndex::new(self.check.scratch)?;
             let mut scan = CatalogueScan::default();

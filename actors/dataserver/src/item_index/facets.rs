@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use domain::item::Item;
 use domain::item::variant::ItemFacet;
+use domain::search::{SearchText, in_alphabet_order, sort_key};
 use indexmap::IndexMap;
-use web::contributions::SearchText;
 
 /// It is the place of a list in [`FacetIndex::lists`].
 pub(super) type FacetListId = u32;
@@ -68,7 +68,7 @@ impl FacetIndex {
         if let Some(product) = known.filter(|product| *product.name == *name) {
             product.variants = variants;
         } else {
-            let text = format!("{}\n{}", SearchText::fold(name), SearchText::fold(code)).into();
+            let text = format!("{}\n{}", sort_key(name), sort_key(code)).into();
             self.products.insert(code.into(), ProductEntry { name: name.into(), text, variants });
         }
     }
@@ -127,7 +127,8 @@ impl FacetIndex {
 
     /// Finds products by words of their name or code. `rows` count from 0, in the order of the names.
     pub(super) fn products(&self, text: &SearchText, rows: Range<usize>) -> ProductMatches {
-        let has_words = |product: &ProductEntry| text.words().iter().all(|word| product.text.contains(word.as_str()));
+        let words = Vec::from_iter(text.words().iter().map(|word| in_alphabet_order(word)));
+        let has_words = |product: &ProductEntry| words.iter().all(|word| product.text.contains(word.as_str()));
         let mut found = Vec::from_iter(self.products.iter().filter(|(_, product)| has_words(product)));
         let total = found.len();
         if rows.end < total {

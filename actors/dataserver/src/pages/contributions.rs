@@ -2,10 +2,11 @@
 
 use std::rc::Rc;
 
+use domain::search::SearchText;
 use sea_orm::DbErr;
 use web::address::with_query;
 use web::components::{PageLink, Panel, PanelRow};
-use web::contributions::{ChecklistStep, Contribution, ContributionResult, PageTopic, SEARCH_HITS_MAX, SearchText};
+use web::contributions::{ChecklistStep, Contribution, ContributionResult, PageTopic, SEARCH_HITS_MAX};
 use web::page::Page;
 use web::rights::{ChangeCatalogue, ViewCatalogue};
 

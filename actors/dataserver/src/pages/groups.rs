@@ -1,8 +1,8 @@
 //! Lists the groups of items. A group exists for as long as an item is in it.
 
 use actix_web::web::Query;
+use domain::search::{SearchText, sort_key};
 use serde::Deserialize;
-use web::contributions::SearchText;
 use web::forms::lenient::Lenient;
 use web::forms::{Field, FieldKind, Form};
 use web::http_error::HttpResult;
@@ -26,7 +26,7 @@ pub(super) async fn page(page: Page<ViewCatalogue, CatalogueState>, query: Query
     let text = SearchText::new(&query.name);
     let mut groups = page.index.groups().await.map_err(failed)?;
     groups.retain(|group| text.matches(&group.name));
-    groups.sort_by_cached_key(|group| SearchText::fold(&group.name));
+    groups.sort_by_cached_key(|group| sort_key(&group.name));
 
     let title = page.tr("groups-menu");
     let mut table = TableOf::new(title.clone(), groups.iter().take(ROWS_SHOWN))

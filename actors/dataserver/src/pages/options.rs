@@ -3,9 +3,9 @@
 use actix_web::HttpResponse;
 use actix_web::web::Query;
 use domain::item::variant::ItemFacet;
+use domain::search::SearchText;
 use sea_orm::DbErr;
 use serde::Deserialize;
-use web::contributions::SearchText;
 use web::forms::lenient::Lenient;
 use web::forms::picker::{OPTIONS_MAX, PickerOption, VALUES_MAX};
 use web::forms::texts;

@@ -3,11 +3,12 @@
 use actix_web::web::Query;
 use domain::item::variant::OPTIONS_MAX;
 use domain::item::{Item, check_code};
-use domain::money::{Price, plain_amount};
+use domain::money::Price;
 use domain::validation::ValidationError;
 use domain::validation_error;
 use serde::Deserialize;
 use serde_json::{Value, json};
+use sheets::cell::plain_amount;
 use web::address::with_query;
 use web::body::FormBody;
 use web::forms::lenient::Lenient;

@@ -20,7 +20,6 @@ discard-sure = They will never be sent, and their alarm ends.
 test = Send a test
 test-mail = OpenStore test: alarms will come to this address
 queued-now = Queued. Reload the page to see the result.
-no-mail = No mail server is set up.
 not-an-address = “{ $given }” is not a mail address.
 
 ## Saved reports
@@ -118,3 +117,6 @@ event-order-changed = Changes of customers' orders
 event-online-order-changed = Changes of restaurants' online orders
 event-reservation-changed = Changes of table reservations
 event-menu-changed = Changes of the menu
+event-items-changed = Changes of items
+event-prices-changed = Price changes that are published or ended
+event-ticket-order-changed = Changes of online orders of tickets

@@ -20,7 +20,6 @@ discard-sure = Они не будут отправлены, и тревога о
 test = Отправить проверку
 test-mail = Проверка OpenStore: тревоги будут приходить на этот адрес
 queued-now = Поставлено в очередь. Обновите страницу, чтобы увидеть результат.
-no-mail = Почтовый сервер не настроен.
 not-an-address = «{ $given }» — не адрес почты.
 
 ## Saved reports
@@ -118,3 +117,6 @@ event-order-changed = Изменения заказов покупателей
 event-online-order-changed = Изменения онлайн-заказов ресторанов
 event-reservation-changed = Изменения броней столов
 event-menu-changed = Изменения меню
+event-items-changed = Изменения товаров
+event-prices-changed = Опубликованные и завершённые переоценки
+event-ticket-order-changed = Изменения онлайн-заказов билетов

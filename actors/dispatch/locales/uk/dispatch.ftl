@@ -20,7 +20,6 @@ discard-sure = Їх не буде надіслано, і тривогу про �
 test = Надіслати перевірку
 test-mail = Перевірка OpenStore: тривоги надходитимуть на цю адресу
 queued-now = Поставлено в чергу. Оновіть сторінку, щоб побачити результат.
-no-mail = Поштовий сервер не налаштовано.
 not-an-address = «{ $given }» — не адреса пошти.
 
 ## Saved reports
@@ -118,3 +117,6 @@ event-order-changed = Зміни замовлень покупців
 event-online-order-changed = Зміни онлайн-замовлень ресторанів
 event-reservation-changed = Зміни бронювань столів
 event-menu-changed = Зміни меню
+event-items-changed = Зміни товарів
+event-prices-changed = Опубліковані й завершені переоцінки
+event-ticket-order-changed = Зміни онлайн-замовлень квитків

@@ -5,6 +5,7 @@ use data_encoding::BASE64;
 use domain::validation::ValidationError;
 use domain::validation_error;
 use domain::word::word_of;
+use program::events::EventKind;
 use ring::rand::SystemRandom;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -13,7 +14,7 @@ use web::address::with_query;
 use web::body::FormBody;
 use web::forms::lenient::Lenient;
 use web::forms::picker::STORE_OPTIONS;
-use web::forms::{self, ACTION, Field, FieldKind, Form, FormData, button, choice};
+use web::forms::{self, ACTION, Choice, Field, FieldKind, Form, FormData, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
@@ -23,7 +24,6 @@ use web::texts::{Language, Localizer};
 use super::deliveries;
 use crate::book::{ChannelEdit, ChannelEditError};
 use crate::saved::SavedReports;
-use crate::settings::EVENTS;
 use crate::stored::{MailSecurity, StoredChannel};
 
 pub(super) const PATH: &str = "/deliveries/channel";
@@ -79,6 +79,10 @@ pub(super) async fn save(
 
 pub(super) fn event_label(l10n: &Localizer, event: &str) -> String {
     l10n.tr(&format!("event-{}", event.replace(['.', '_'], "-")))
+}
+
+fn event_choices(l10n: &Localizer) -> Vec<Choice> {
+    EventKind::names().into_iter().map(|event| choice(event, event_label(l10n, event))).collect()
 }
 
 fn field(l10n: &Localizer, name: &str, kind: FieldKind) -> Field {
@@ -137,7 +141,7 @@ impl OpenChannel {
             ChannelKind::Webhook => vec![
                 field("name", FieldKind::Text).fixed(self.stored.is_some()).heading(heading),
                 field("url", FieldKind::Text),
-                field("events", FieldKind::Words(EVENTS.map(|event| choice(event, event_label(l10n, event))).into())),
+                field("events", FieldKind::Words(event_choices(l10n))),
                 stores.folded(l10n.tr("channel-more")),
                 field("events_per_call", FieldKind::Whole).optional(),
                 certificate,

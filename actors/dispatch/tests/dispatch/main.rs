@@ -5,3 +5,4 @@ mod failures;
 mod pages;
 mod partitions;
 mod sending;
+mod catalogue;

@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 use std::path::{Component, Path};
 
-use chrono::NaiveTime;
+use domain::hours::read_time;
 use domain::validation::{ValidationError, check_count, check_text};
 use domain::{require, validation_error};
 use messages::v1::business::Directory;
@@ -90,8 +90,9 @@ fn each_word(typed: &str, parse: fn(&str) -> Result<Value, ValidationError>) -> 
 }
 
 fn time_of_day(typed: &str) -> Result<Value, ValidationError> {
-    let time = NaiveTime::parse_from_str(typed, "%H:%M");
-    time.map(|time| json!(time)).map_err(|_| validation_error!("", "bad-partner-time", given = excerpt(typed)))
+    read_time(typed)
+        .map(|time| json!(time))
+        .ok_or_else(|| validation_error!("", "bad-partner-time", given = excerpt(typed)))
 }
 
 fn ip_address(typed: &str) -> Result<Value, ValidationError> {

@@ -1,5 +1,6 @@
 //! Partners and journal entries as tables and lists of facts.
 
+use domain::text::shortened;
 use web::places::store_names;
 use web::table::{Cell, Table, TableOf};
 use web::texts::Localizer;
@@ -112,9 +113,5 @@ fn time(l10n: &Localizer, partner: &Partner, at_ms: Option<i64>) -> String {
 }
 
 fn excerpt(text: &str) -> Cell {
-    let shortened = match text.char_indices().nth(ANSWER_CHARS_MAX) {
-        Some((end, _)) => format!("{}…", &text[..end]),
-        None => text.to_owned(),
-    };
-    Cell::text(shortened).tone("wide")
+    Cell::text(shortened(text, ANSWER_CHARS_MAX)).tone("wide")
 }

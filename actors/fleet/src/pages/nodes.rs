@@ -2,6 +2,7 @@
 
 use actix_web::web::Query;
 use askama::Template;
+use domain::search::fold;
 use domain::word::word_of;
 use messages::v1::business::Directory;
 use serde::Deserialize;
@@ -79,7 +80,7 @@ pub(super) fn too_old(l10n: &Localizer, node: &NodeNow) -> Option<String> {
 }
 
 fn matching_nodes<'a>(now: &'a FleetNow, stores: &StoreScope, query: &NodeListQuery) -> Vec<&'a NodeNow> {
-    let name = query.name.to_lowercase();
+    let name = fold(&query.name);
     let passes_filter = |node: &&NodeNow| match query.show.as_str() {
         "in_trouble" => !node.troubles.is_empty(),
         "to_update" => node.may_be_too_old() || !node.too_old_for().is_empty(),
@@ -90,7 +91,7 @@ fn matching_nodes<'a>(now: &'a FleetNow, stores: &StoreScope, query: &NodeListQu
         _ => true,
     };
     let matches_name = |node: &&NodeNow| {
-        let begins = |text: &str| text.to_lowercase().starts_with(&name);
+        let begins = |text: &str| fold(text).starts_with(&name);
         name.is_empty() || begins(&node.name) || begins(&now.directory.node_name(&node.name))
     };
 

@@ -1,6 +1,5 @@
 //! The REST routes of orders and invoices.
 
-use actix_web::HttpRequest;
 use actix_web::web::{Path, Query};
 use chrono::{DateTime, FixedOffset};
 use domain::customer_order::{CustomerOrder, CustomerOrderSummary, CustomerOrderView, OrderEntryKind};
@@ -13,10 +12,9 @@ use uuid::Uuid;
 use web::body::Json;
 use web::http_error::HttpError;
 use web::idempotency::RequestKey;
-use web::openapi::operation::OperationDoc;
 use web::page::Page;
 use web::routes::GuardedRoute;
-use web::routes::api::{JsonError, JsonResponse, JsonResult, get, post, put};
+use web::routes::api::{JsonResponse, JsonResult, get, post, put};
 
 use super::list::shown_stores;
 use super::{OrdersPage, chosen_store, refusal, visible_order};
@@ -183,14 +181,14 @@ async fn refund(
 
 async fn enter(
     page: &OrdersPage,
-    key: &str,
+    order: &str,
     key: &RequestKey,
     kind: OrderEntryKind,
     payment: OutsidePayment,
 ) -> JsonResult<OrderWithEntries> {
     let entry_id = request_id(&page.principal.name, key.text());
     let entering = async {
-        let order = visible_order(page, key).await?;
+        let order = visible_order(page, order).await?;
         page.enter_payment(&page.principal.name, order.id, entry_id, kind, payment).await
     };
     answer(page, entering.await)

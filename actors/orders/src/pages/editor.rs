@@ -20,7 +20,7 @@ use web::places::store_choices;
 
 use super::{
     NEW_ORDER, ORDERS, OrdersPage, address, chosen_store, kind_name, kind_word, label, optional_field, own_stores,
-    parse_day, parse_optional, refusal,
+    parse_day, refusal,
 };
 use crate::book::{OrderBook, OrderBookError};
 use crate::changes::request_id;
@@ -76,12 +76,12 @@ impl CustomerOrderForm {
         let decimals = page.l10n.decimal_mark();
         let mut lines = Vec::with_capacity(self.lines.len());
         for (place, row) in (1_usize..).zip(&self.lines) {
-            let quantity = parse_optional(&format!("{place}.quantity"), &row.quantity, |text| {
+            let quantity = cell::optional(&format!("{place}.quantity"), &row.quantity, |text| {
                 let figure = cell::figure(text, decimals)?;
                 Quantity::from_decimal_exact(figure)
                     .ok_or_else(|| validation_error!("", "bad-quantity", given = figure))
             })?;
-            let price = parse_optional(&format!("{place}.price"), &row.price, |text| cell::price(text, decimals))?;
+            let price = cell::optional(&format!("{place}.price"), &row.price, |text| cell::price(text, decimals))?;
             lines.push(RequestedLine { item: row.item.clone(), quantity: quantity.unwrap_or(Quantity::ONE), price });
         }
         Ok(OrderRequest {

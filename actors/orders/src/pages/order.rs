@@ -12,7 +12,6 @@ use messages::v1::catalogue::{OPERATORS, Operator};
 use sea_orm::DbErr;
 use serde::Deserialize;
 use sheets::cell;
-use uuid::Uuid;
 use web::address::with_query;
 use web::body::FormBody;
 use web::components::{KeyFigure, PageLink, dotted};
@@ -25,8 +24,7 @@ use web::table::{Cell, TableOf};
 
 use super::editor::{self, CustomerOrderForm};
 use super::{
-    ORDERS, OrdersPage, PDF, address, chosen_store, kind_name, label, parse_optional, pdf_response, refusal,
-    status_word, visible_order,
+    ORDERS, OrdersPage, PDF, address, chosen_store, kind_name, label, pdf_response, refusal, status_word, visible_order,
 };
 use crate::book::{OrderBook, OrderBookError, stored_kind};
 use crate::changes::OutsidePayment;
@@ -96,7 +94,7 @@ async fn carry_out(
         }
         _ => return Err(OrderBookError::Unknown),
     };
-    let amount = parse_optional("amount", &form.amount, |text| cell::money(text, page.l10n.decimal_mark()))?;
+    let amount = cell::optional("amount", &form.amount, |text| cell::money(text, page.l10n.decimal_mark()))?;
     let amount = amount.ok_or_else(|| validation_error!("amount", "bad-empty"))?;
     let payment = OutsidePayment { amount, reference: form.reference.clone(), allow_backorder: true };
     page.enter_payment(who, order.id, editor::id_of(page, form), kind, payment).await.map(drop)

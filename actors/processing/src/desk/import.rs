@@ -12,6 +12,7 @@ mod undo;
 use domain::ids::OperatorNumber;
 use domain::require;
 use domain::tender::Wallet;
+use domain::text::masked;
 use domain::validation::ValidationError;
 use imports::{ChangedField, ChangedRow, ImportReport, ImportWords, LISTED_MAX};
 use web::forms::explain;
@@ -19,7 +20,7 @@ use web::texts::Localizer;
 
 use super::changes::{ChangeError, card, submit};
 use super::gift;
-use super::words::{MONEY_ASSET, birthday_text, decimal, masked, new_operation, wallet_of};
+use super::words::{MONEY_ASSET, birthday_text, decimal, new_operation, wallet_of};
 use crate::machine::InputTime;
 use crate::machine::customer::{CARDS_MAX, Customer, CustomerWallet};
 use crate::machine::root::{DeskAction, Root};

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use domain::text::masked;
 use messages::v1::business::Directory;
 use runtime::clock::Clock;
 use web::report::{ReportBuilder, ReportTable};
 use web::texts::Localizer;
 
 use super::notation::Notation;
-use super::words::{amount_text, card_word, day_text, kind_word, masked, move_word, operation_text, wallet_word};
+use super::words::{amount_text, card_word, day_text, kind_word, move_word, operation_text, wallet_word};
 use crate::machine::customer::{Card, Customer, kind_of};
 use crate::machine::root::views::{AccountTotals, BudgetNow, LotNow, OpenHold, SpendingRight, WalletNow};
 use crate::machine::root::{Alert, DeskAction, PeerStanding, PendingApproval, RequestState, Root};

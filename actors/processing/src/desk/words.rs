@@ -1,12 +1,13 @@
 //! Parsing and formatting of account names, amounts and dates for pages, commands and the REST API.
 
-use chrono::{DateTime, NaiveDate, NaiveDateTime};
+use chrono::{DateTime, NaiveDate};
 use domain::limits::AMOUNT_MAX;
 use domain::money::Money;
 use domain::tender::Wallet;
 use domain::word::word_of;
 use runtime::clock::{Clock, SkippedTime};
 use serde::Serialize;
+use sheets::cell::DateOrder;
 use web::texts::{Language, Localizer};
 
 use crate::machine::customer::{CardState, Customer, CustomerWallet};
@@ -120,8 +121,7 @@ pub fn moment(text: &str, clock: &Clock) -> Result<(i64, Day), BadMoment> {
     if let Ok(at) = DateTime::parse_from_rfc3339(text) {
         return Ok((at.timestamp_millis(), day_of(clock.day_of(clock.local(at.timestamp_millis())))));
     }
-    let forms = ["%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S", "%Y-%m-%d %H:%M"];
-    if let Some(local) = forms.iter().find_map(|form| NaiveDateTime::parse_from_str(text, form).ok()) {
+    if let Ok(local) = sheets::cell::moment(text, DateOrder::Unknown) {
         return Ok((clock.instant_of(local)?.timestamp_millis(), day_of(clock.day_rule().day_of(local, None))));
     }
     let day: NaiveDate = text.parse().map_err(|_| BadMoment::Malformed)?;
@@ -163,13 +163,6 @@ pub fn wallet_of_key(key: &str) -> Option<(Wallet, u32)> {
 /// Capitalise an error message and add a full stop.
 pub fn as_sentence(error: impl std::fmt::Display) -> String {
     web::forms::as_sentence(&error.to_string())
-}
-
-/// Show only the last four characters: a gift card's number is enough to spend it.
-pub fn masked(number: &str) -> String {
-    let count = number.chars().count();
-    let end: String = number.chars().skip(count.saturating_sub(4)).collect();
-    if count > 4 { format!("\u{2026}{end}") } else { number.to_owned() }
 }
 
 #[cfg(test)]

@@ -6,8 +6,8 @@
 use std::collections::BTreeSet;
 
 use actix_web::web::Query;
-use domain::money::plain_amount;
 use serde::Deserialize;
+use sheets::cell::plain_amount;
 use web::address::escaped;
 use web::body::FormBody;
 use web::forms::lenient::Lenient;

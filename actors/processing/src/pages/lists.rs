@@ -1,8 +1,8 @@
 //! Pages of open holds, alerts and campaign budgets.
 
 use actix_web::web::Query;
-use domain::money::plain_amount;
 use serde::Deserialize;
+use sheets::cell::plain_amount;
 use web::body::FormBody;
 use web::forms::lenient::Lenient;
 use web::forms::{FieldKind, Form, button};

@@ -2,9 +2,10 @@
 //! statements stay the record of every amount.
 
 use db::changes::{self, LoggedChange};
-use domain::loyalty::phone::masked;
+use domain::text::masked;
 use serde_json::{Map, Value, json};
 use web::forms::FormData;
+use web::idempotency::FORM_ID;
 use web::page::Page;
 
 use super::AccountsState;
@@ -38,7 +39,7 @@ pub(super) fn customer(root: &Root, owner: u64, now: InputTime) -> Value {
 pub(super) fn form(sent: &FormData) -> Value {
     let mut record = Map::new();
     for (name, value) in sent {
-        if value.is_empty() || name == "operation" || name == web::forms::stale::SEEN {
+        if value.is_empty() || ["operation", FORM_ID, web::forms::stale::SEEN].contains(&name.as_str()) {
             continue;
         }
         let value = if name == "number" { masked(value) } else { value.clone() };

@@ -1,6 +1,5 @@
 //! The REST API for promotions and price documents. What a program sends is published at once.
 
-use web::idempotency::RequestKey;
 use actix_web::HttpResponse;
 use actix_web::web::{Path, Query};
 use chrono::NaiveDateTime;
@@ -11,6 +10,7 @@ use domain::validation_error;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use web::body::Json;
+use web::idempotency::RequestKey;
 use web::report::export::attachment;
 use web::rights::{ChangeCatalogue, ViewCatalogue};
 use web::routes::GuardedRoute;
@@ -64,7 +64,8 @@ struct ChangedRecord {
 }
 
 async fn publish<R: BookRecord>(page: EditorPage, key: RequestKey, Json(record): Json<R>) -> JsonResult<ChangedRecord> {
-    let id = page.put_once(&page.principal.name, key.request(), record, PublishState::Published).await.map_err(refused)?;
+    let id =
+        page.put_once(&page.principal.name, key.request(), record, PublishState::Published).await.map_err(refused)?;
     Ok(JsonResponse::ok(&ChangedRecord { id }))
 }
 
@@ -94,7 +95,10 @@ async fn publish_promotion(
     if let Some(name) = unknown.iter().find(|name| !name.may_exist && !query.allow_unknown) {
         return Err(refused(validation_error!(name.field, "bad-goods", given = name.given)));
     }
-    let id = page.put_once(&page.principal.name, key.request(), promotion, PublishState::Published).await.map_err(refused)?;
+    let id = page
+        .put_once(&page.principal.name, key.request(), promotion, PublishState::Published)
+        .await
+        .map_err(refused)?;
     Ok(JsonResponse::ok(&PublishedPromotion { id, unknown: unknown.into_iter().map(|name| name.given).collect() }))
 }
 

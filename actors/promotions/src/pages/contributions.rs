@@ -7,10 +7,11 @@ use domain::item::Item;
 use domain::prices::PriceDocument;
 use domain::promotion::{BasketLine, LineFacts, Promotion};
 use domain::quantity::Quantity;
+use domain::search::SearchText;
 use web::components::{PageLink, Panel, PanelRow, StatusBadge, StatusTone, dotted};
 use web::contributions::{
     Contribution, ContributionResult, ItemSubset, ItemTab, ItemTopic, PANEL_ROWS_MAX, PageTopic, PriceInForce,
-    SEARCH_HITS_MAX, SearchText,
+    SEARCH_HITS_MAX,
 };
 use web::http_error::HttpError;
 use web::page::Page;

@@ -6,10 +6,10 @@ pub(super) mod rows;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use domain::item::search_form;
 use domain::money::Price;
 use domain::prices::{ItemPrices, PriceDocument, PriceKind, PriceQuery, PriceRow, ROWS_MAX};
 use domain::promotion::NAME_CHARS_MAX;
+use domain::text::name_form;
 use domain::validation_error;
 use imports::{ChangedField, ChangedRow, FlowError, ImportKind, ImportQuestion, ImportReport, Importer, UploadedFile};
 use web::http_error::HttpError;
@@ -54,8 +54,8 @@ fn ask_about_packs(reader: &PriceRowReader<'_>, lines: &[PriceLine], report: &mu
 }
 
 fn share_a_word(listed: &str, ours: &str) -> bool {
-    let ours = search_form(ours);
-    let listed = search_form(listed);
+    let ours = name_form(ours);
+    let listed = name_form(listed);
     let mut words = listed.split(|letter: char| !letter.is_alphanumeric());
     listed == ours || words.any(|word| word.chars().count() >= WORD_CHARS_MIN && ours.contains(word))
 }

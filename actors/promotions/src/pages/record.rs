@@ -125,7 +125,7 @@ pub(super) fn period_text(l10n: &Localizer, RecordPeriod { from, until }: Record
         (None, Some(_)) => "period-until",
         (Some(_), Some(_)) => "period-between",
     };
-    let moment = |at: Option<NaiveDateTime>| at.map(|at| typed::display_moment(l10n, at)).unwrap_or_default().into();
+    let moment = |at: Option<NaiveDateTime>| at.map(|at| l10n.moment(at)).unwrap_or_default().into();
     l10n.tr_with(key, [("from", moment(from)), ("until", moment(until))])
 }
 

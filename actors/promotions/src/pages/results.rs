@@ -124,7 +124,7 @@ pub(super) async fn explain(page: Page<ViewSales, PromotionBook>, query: Query<L
     let mut section = Section::new(l10n.tr("tab-explain"));
     match explain::find(&page.database.reader, number).await.map_err(HttpError::internal)? {
         Some(receipt) => {
-            section.note = typed::display_moment(l10n, receipt.at.naive_local());
+            section.note = l10n.moment(receipt.at.naive_local());
             let table = explain::of_receipt(l10n, receipt);
             section = section.table(l10n, &table, "", |_| None).totals(l10n, &table);
         }

@@ -228,7 +228,7 @@ pub(super) async fn run(
     let outcome = rules.apply(&store, &basket);
 
     let store_name = if place.is_empty() { l10n.tr("all-stores") } else { book.directory().node_name(store.as_str()) };
-    let at = typed::display_moment(l10n, basket.occasion.at);
+    let at = l10n.moment(basket.occasion.at);
     let mut note = l10n.tr_with("try-assumed", [("store", store_name.into()), ("at", at.into())]);
     if tested.is_some_and(|tested| outcome.considered.iter().all(|promotion| promotion.promotion != tested.id)) {
         note = format!("{note} {}", l10n.tr("try-missed"));

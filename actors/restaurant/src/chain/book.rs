@@ -6,11 +6,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use db::database::Database;
 use domain::require;
 use domain::validation::ValidationError;
-use futures_util::future::BoxFuture;
 use link::datasets::{self, ROW_BYTES_MAX};
 use link::notifier::Notifier;
 use messages::codec::to_body;
 use messages::v1::catalogue::{ITEMS, MENUS};
+use program::events::{Event, EventKind, EventPublisher};
 use program::feature::NodeContext;
 use runtime::clock::Clock;
 use sea_orm::{DatabaseTransaction, DbErr};
@@ -20,15 +20,19 @@ use super::log;
 use super::menus::{CHAIN_KEY, ChainMenus, store_key};
 use crate::setup::MenuContent;
 
-/// It is told of each change within its transaction.
-pub trait MenuWatcher: Send + Sync {
-    /// Without a `store` the change is the whole chain's. `version` grows with every change.
-    fn menu_changed<'a>(
-        &'a self,
-        transaction: &'a DatabaseTransaction,
-        store: Option<&'a str>,
-        version: u64,
-    ) -> BoxFuture<'a, Result<(), DbErr>>;
+/// Without a `store` the change is the whole chain's. `version` grows with every change.
+#[derive(Serialize)]
+struct MenuChanged<'a> {
+    store: Option<&'a str>,
+    version: u64,
+}
+
+impl Event for MenuChanged<'_> {
+    const KIND: EventKind = EventKind::MenuChanged;
+
+    fn store(&self) -> Option<&str> {
+        self.store
+    }
 }
 
 #[derive(Debug)]
@@ -55,7 +59,7 @@ pub struct MenuBook {
     pub(super) database: Database,
     pub(super) clock: Clock,
     notifiers: [Notifier; 2],
-    watcher: Arc<dyn MenuWatcher>,
+    events: EventPublisher,
     is_used: Arc<AtomicBool>,
 }
 
@@ -68,12 +72,12 @@ pub(super) struct MenuEdit<'a> {
 }
 
 impl MenuBook {
-    pub(super) fn new(context: &NodeContext, published: Notifier, watcher: Arc<dyn MenuWatcher>) -> MenuBook {
+    pub(super) fn new(context: &NodeContext, published: Notifier) -> MenuBook {
         MenuBook {
             database: context.database.clone(),
             clock: context.clock.clone(),
             notifiers: [context.datasets_changed.clone(), published],
-            watcher,
+            events: context.events.clone(),
             is_used: Arc::default(),
         }
     }
@@ -136,7 +140,7 @@ impl MenuEdit<'_> {
             menus.chain.check()?;
             let version =
                 datasets::put(&transaction, MENUS, vec![encoded_row(CHAIN_KEY.to_owned(), &menus.chain)?]).await?;
-            book.watcher.menu_changed(&transaction, None, version).await?;
+            book.events.publish(&transaction, &[MenuChanged { store: None, version }]).await?;
             changes.extend(log::of_chain(&before.chain, &menus.chain));
         }
 
@@ -148,7 +152,7 @@ impl MenuEdit<'_> {
             if *row != old_row {
                 row.overrides.check(&menus.chain)?;
                 let version = datasets::put(&transaction, MENUS, vec![encoded_row(store_key(store), row)?]).await?;
-                book.watcher.menu_changed(&transaction, Some(store), version).await?;
+                book.events.publish(&transaction, &[MenuChanged { store: Some(store), version }]).await?;
                 changes.extend(log::of_store(store, &old_row, row));
             }
         }

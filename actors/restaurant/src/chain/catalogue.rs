@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use db::Executor;
-use domain::item::{Item, search_form};
+use domain::item::Item;
+use domain::text::name_form;
 use domain::validation::ValidationError;
 use domain::{require, validation_error};
 use link::datasets::read;
@@ -44,9 +45,9 @@ impl MenuCatalogue {
         db: &dyn Executor,
         typed: impl IntoIterator<Item = &str>,
     ) -> Result<MenuCatalogue, DbErr> {
-        let typed = BTreeSet::from_iter(typed.into_iter().map(search_form));
+        let typed = BTreeSet::from_iter(typed.into_iter().map(name_form));
         MenuCatalogue::read(db, |item| {
-            typed.contains(&search_form(&item.code.0)) || typed.contains(&search_form(&item.name))
+            typed.contains(&name_form(&item.code.0)) || typed.contains(&name_form(&item.name))
         })
         .await
     }

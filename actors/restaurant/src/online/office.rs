@@ -16,16 +16,14 @@ use db::QueryExt;
 use db::database::Database;
 use domain::require;
 use domain::validation::ValidationError;
-use futures_util::future::BoxFuture;
+use program::events::EventPublisher;
 use program::feature::{NodeContext, Registration};
 use program::recovery::{FeatureRecovery, RedoOutcome};
-use runtime::clock::Clock;
-use runtime::clock::TrustedTime;
+use runtime::clock::{Clock, TrustedTime};
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::Strategy;
 use sea_orm::{DatabaseTransaction, DbErr};
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 
 use self::records::OnlineRecord;
 use self::reservations::ReservationRecord;
@@ -49,23 +47,11 @@ const FORGET_INTERVAL: Duration = Duration::from_secs(3_600);
 /// Guests' names, phones and addresses are kept no longer than this.
 const RETENTION_MS: i64 = 90 * 24 * 3_600_000;
 
-/// It is told of each change within its transaction.
-pub trait OnlineWatcher: Send + Sync {
-    /// `event` is the name of a webhook's event.
-    fn announce<'a>(
-        &'a self,
-        transaction: &'a DatabaseTransaction,
-        event: &'static str,
-        store: &'a str,
-        data: Value,
-    ) -> BoxFuture<'a, Result<(), DbErr>>;
-}
-
 #[derive(Clone)]
 pub struct OnlineOffice {
     pub(super) database: Database,
     pub(super) clock: Clock,
-    watcher: Arc<dyn OnlineWatcher>,
+    events: EventPublisher,
     menus: Arc<MenuCache>,
 }
 
@@ -108,11 +94,11 @@ enum OnlineRedo {
     Settings { store: String, settings: OnlineSettings },
 }
 
-pub fn register(context: &mut NodeContext, watcher: Arc<dyn OnlineWatcher>) -> Registration {
+pub fn register(context: &mut NodeContext) -> Registration {
     let office = OnlineOffice {
         database: context.database.clone(),
         clock: context.clock.clone(),
-        watcher,
+        events: context.events.clone(),
         menus: Arc::default(),
     };
     context.requests.route_spawned::<OnlineSyncRpc>(office.clone());

@@ -5,12 +5,12 @@ use std::str::FromStr;
 
 use domain::hours::Hours;
 use domain::ids::ItemCode;
-use domain::money::plain_amount;
 use domain::tax::TaxClassId;
 use domain::validation::ValidationError;
 use domain::validation_error;
 use messages::v1::settings::{TaxChoice, TaxRules};
 use serde_json::{Value, json};
+use sheets::cell::plain_amount;
 use web::forms::cell;
 
 use super::schedule::MenuDay;

@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use domain::ids::ItemCode;
-use domain::item::{Item, search_form};
+use domain::item::Item;
 use domain::money::Money;
+use domain::text::name_form;
 use domain::validation::ValidationError;
 use domain::{require, validation_error};
 use schemars::JsonSchema;
@@ -112,10 +113,9 @@ impl MenuContent {
 
     /// Spells each modifier group as it is called, and each station in one way.
     pub(crate) fn unify_spelling(&mut self) {
-        let groups =
-            BTreeMap::from_iter(self.groups.iter().map(|group| (search_form(&group.name), group.name.clone())));
+        let groups = BTreeMap::from_iter(self.groups.iter().map(|group| (name_form(&group.name), group.name.clone())));
         for name in self.group_lists().flatten() {
-            if let Some(known) = groups.get(&search_form(name)) {
+            if let Some(known) = groups.get(&name_form(name)) {
                 name.clone_from(known);
             }
         }
@@ -123,7 +123,7 @@ impl MenuContent {
         let mut stations = BTreeMap::new();
         let apart = self.groups.iter_mut().flat_map(|group| &mut group.modifiers).map(|modifier| &mut modifier.station);
         for station in self.entries.iter_mut().map(|entry| &mut entry.station).chain(apart).flatten() {
-            *station = stations.entry(search_form(station)).or_insert_with(|| station.clone()).clone();
+            *station = stations.entry(name_form(station)).or_insert_with(|| station.clone()).clone();
         }
     }
 

@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use domain::hours::Hours;
-use domain::item::{Item, search_form};
+use domain::item::Item;
 use domain::money::Money;
+use domain::text::name_form;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -106,7 +107,7 @@ impl<'a> EntryFinder<'a> {
         EntryFinder {
             content,
             by_code: names.clone().zip(0..).collect(),
-            by_group: names.map(search_form).zip(0..).collect(),
+            by_group: names.map(name_form).zip(0..).collect(),
         }
     }
 
@@ -116,7 +117,7 @@ impl<'a> EntryFinder<'a> {
 
     /// Returns the index of the group's entry, or else of [`ALL_ITEMS`].
     pub(crate) fn group_index(&self, group: Option<&str>) -> Option<usize> {
-        group.and_then(|name| self.by_group.get(&search_form(name))).or(self.by_code.get(ALL_ITEMS)).copied()
+        group.and_then(|name| self.by_group.get(&name_form(name))).or(self.by_code.get(ALL_ITEMS)).copied()
     }
 
     /// Returns the index of the narrowest entry that covers the item.

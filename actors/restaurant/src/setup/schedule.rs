@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use chrono::{Datelike, NaiveDateTime};
 use domain::hours::Hours;
-use domain::item::search_form;
+use domain::text::name_form;
 use domain::validation::ValidationError;
 use domain::validation_error;
 use schemars::JsonSchema;
@@ -34,9 +34,9 @@ impl MenuDay {
     }
 
     fn parse(text: &str) -> Result<MenuDay, ValidationError> {
-        let typed = search_form(text.trim());
+        let typed = name_form(text.trim());
         let is_meant = |day: &MenuDay| {
-            Language::ALL.into_iter().any(|language| search_form(&day.label(&crate::localizer(language))) == typed)
+            Language::ALL.into_iter().any(|language| name_form(&day.label(&crate::localizer(language))) == typed)
         };
         MenuDay::VARIANTS
             .iter()

@@ -1,6 +1,7 @@
 //! The form for whose order it is: the name of a tab, and the phone, address and time of a take-away or a delivery.
 
-use chrono::{DateTime, FixedOffset, NaiveTime, TimeDelta};
+use chrono::{DateTime, FixedOffset, TimeDelta};
+use domain::hours::read_time;
 use messages::v1::kitchen::OrderKind;
 use tui::entry::InputLine;
 use tui::key::KeyCode;
@@ -34,11 +35,9 @@ fn time_text(due: Option<DateTime<FixedOffset>>) -> String {
     due.map(|due| due.format("%H:%M").to_string()).unwrap_or_default()
 }
 
-/// Reads 19:45, 19.45 or 1945 as the next such time.
+/// Reads a time of day as the next such time.
 fn next_time(typed: &str, now: DateTime<FixedOffset>) -> Option<DateTime<FixedOffset>> {
-    let (hour, minute) =
-        typed.split_once([':', '.', ',']).or_else(|| typed.split_at_checked(typed.len().checked_sub(2)?))?;
-    let today = now.with_time(NaiveTime::from_hms_opt(hour.parse().ok()?, minute.parse().ok()?, 0)?).single()?;
+    let today = now.with_time(read_time(typed)?).single()?;
     Some(if now - today > LATE_MAX { today + TimeDelta::days(1) } else { today })
 }
 

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use db::{Executor, QueryExt};
-use domain::item::search_form;
 use domain::stock::document::{StockDocument, StockDocumentKind};
+use domain::text::name_form;
 use domain::validation_error;
 use sea_orm::{DbErr, FromQueryResult};
 use web::texts::{Language, Localizer};
@@ -37,7 +37,7 @@ pub(crate) async fn of_store(db: &dyn Executor, store: &str) -> Result<StorePlac
 fn is_sales_floor(name: &str) -> bool {
     let is_its_name = |language| {
         let known = Localizer::new(&crate::TEXTS, language).tr("sales-floor");
-        search_form(&known) == search_form(name)
+        name_form(&known) == name_form(name)
     };
     name.is_empty() || Language::ALL.into_iter().any(is_its_name)
 }

@@ -3,9 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use db::Executor;
-use domain::item::{CODE_CHARS_MAX, Item, search_form};
+use domain::item::{CODE_CHARS_MAX, Item};
 use domain::quantity::Quantity;
 use domain::stock::document::{StockDocument, StockDocumentKind};
+use domain::text::name_form;
 use domain::validation::ValidationError;
 use domain::validation_error;
 use imports::{FileOptions, ImportQuestion, ImportReport, LISTED_MAX, QuestionInput};
@@ -89,7 +90,7 @@ async fn find_item(
 /// Names in different alphabets cannot be compared, and neither can a name that only repeats the code.
 fn names_differ(theirs: &str, item: &Item) -> bool {
     let stems = |name: &str| -> BTreeSet<String> {
-        let form = search_form(name);
+        let form = name_form(name);
         let words = form.split(|sign: char| !sign.is_alphabetic()).filter(|it| it.chars().count() >= STEM_LETTERS);
         words.map(|word| word.chars().take(STEM_LETTERS).collect()).collect()
     };

@@ -59,7 +59,7 @@ pub(crate) struct StoreSumChanges {
     transit: TransitChanges,
     /// The balances of these items are written.
     items: Vec<String>,
-    /// The watcher is told of these quantities.
+    /// Webhooks are told of these quantities.
     pub(super) levels: Vec<StockLevel>,
 }
 
@@ -185,9 +185,6 @@ impl LedgerWrites {
         bulk::write(transaction, &REVALUATION, self.revaluations).await?;
         bulk::write(transaction, &REVISION, revisions).await?;
         bulk::write(transaction, &STORE, totals).await?;
-        match &change.watcher {
-            Some(watcher) if !changed_levels.is_empty() => watcher.levels_changed(transaction, &changed_levels).await,
-            _ => Ok(()),
-        }
+        change.events.publish(transaction, &changed_levels).await
     }
 }

@@ -4,17 +4,13 @@ mod documents;
 mod levels;
 mod suppliers;
 
-use actix_web::HttpRequest;
 use domain::stock::document::StockDocument;
-use web::body::BufferedBody;
-use web::http_error::HttpError;
 use web::openapi::operation::OperationDoc;
 use web::routes::GuardedRoute;
 use web::routes::api::{get, post, put};
 
-use super::context::StockContext;
+use super::API_DOCUMENTS;
 use super::layer::{layered, layered_for};
-use super::{API_DOCUMENTS, PageResult};
 use crate::debts::NewDebtEntry;
 use crate::offers::OfferTerms;
 use crate::rights::{KeepStock, ManageStock, ViewDebts, ViewLevels, ViewStock};

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use actix_web::HttpResponse;
 use actix_web::web::Query;
-use chrono::{DateTime, Datelike, FixedOffset, NaiveDate, NaiveDateTime};
+use chrono::{DateTime, Datelike, FixedOffset, NaiveDate};
 use domain::quantity::{Quantity, Unit};
 use domain::stock::document::StockDocumentKind;
 use domain::validation::ValidationError;
@@ -308,11 +308,8 @@ impl StockContext {
         field: &str,
         text: &str,
     ) -> Result<Option<DateTime<FixedOffset>>, ValidationError> {
-        parse_optional(field, text, |text| {
-            let local = ["%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"]
-                .iter()
-                .find_map(|form| NaiveDateTime::parse_from_str(text, form).ok());
-            let local = local.ok_or_else(|| validation_error!("", "form-not-day", given = sheets::excerpt(text)))?;
+        cell::optional(field, text, |text| {
+            let local = cell::moment(text, DateOrder::Unknown)?;
             self.clock_of(store).instant_of(local).map_err(|skipped| skipped.for_field(""))
         })
     }
@@ -359,29 +356,17 @@ impl StockContext {
     }
 }
 
-/// Returns `None` if nothing was typed.
-pub(super) fn parse_optional<T>(
-    field: &str,
-    text: &str,
-    read: impl FnOnce(&str) -> Result<T, ValidationError>,
-) -> Result<Option<T>, ValidationError> {
-    if text.is_empty() {
-        return Ok(None);
-    }
-    read(text).map(Some).map_err(|invalid| invalid.within(field, "."))
-}
-
 pub(super) fn parse_quantity(
     field: &str,
     text: &str,
     decimals: DecimalMark,
     unit: Unit,
 ) -> Result<Option<Quantity>, ValidationError> {
-    parse_optional(field, text, |text| cell::quantity(text, decimals)?.in_unit(unit))
+    cell::optional(field, text, |text| cell::quantity(text, decimals)?.in_unit(unit))
 }
 
 pub(super) fn parse_day(field: &str, text: &str) -> Result<Option<NaiveDate>, ValidationError> {
-    let day = parse_optional(field, text, |text| cell::date(text, DateOrder::Unknown))?;
+    let day = cell::optional(field, text, |text| cell::date(text, DateOrder::Unknown))?;
     require!(day.is_none_or(|day| (2000..=2999).contains(&day.year())), field, "bad-year");
     Ok(day)
 }

@@ -7,7 +7,6 @@ use domain::money::Money;
 use domain::validation_error;
 use serde::Deserialize;
 use sheets::cell;
-use uuid::Uuid;
 use web::address::with_query;
 use web::body::FormBody;
 use web::components::dotted;
@@ -17,14 +16,13 @@ use web::page::Page;
 use web::page_layout::{ROWS_SHOWN, Section, redirect};
 use web::report::{ReportBuilder, ReportTable};
 
-use super::context::{StockContext, ViewQuery, parse_day, parse_optional};
+use super::context::{StockContext, ViewQuery, parse_day};
 use super::listing::address_of;
 use super::{DEBTS, PageResult, SUPPLIERS, StockBackend, label};
 use crate::debts::NewDebtEntry;
 use crate::debts::reading::{self, DebtEntry, SupplierAccount, SupplierStatement};
 use crate::documents::claims;
 use crate::rights::{ManageStock, ViewDebts};
-use crate::rows::to_json;
 use crate::rules::debts::{DebtKind, is_far_above};
 use crate::{StockError, reports, suppliers};
 
@@ -255,13 +253,13 @@ async fn save(context: &StockContext, supplier: &str, form: &Lenient<DebtEntryFo
         return stock.void_debt(who, supplier, id).await;
     }
 
-    let amount = parse_optional("amount", &form.amount, |text| cell::money(text, context.decimals()))?;
+    let amount = cell::optional("amount", &form.amount, |text| cell::money(text, context.decimals()))?;
     let entry = NewDebtEntry {
         kind: form.entry_kind.parse().map_err(|_| validation_error!("entry_kind", "bad-empty"))?,
         amount: amount.ok_or_else(|| validation_error!("amount", "bad-empty"))?,
         day: Some(parse_day("day", &form.day)?.unwrap_or(context.today())),
         pay_by: parse_day("pay_by", &form.pay_by)?,
-        settles: parse_optional("settles", &form.settles, |id| {
+        settles: cell::optional("settles", &form.settles, |id| {
             id.parse().map_err(|_| validation_error!("", "bad-no-invoice"))
         })?,
         reference: form.paper.clone(),

@@ -16,10 +16,9 @@ use web::page::Page;
 use web::page_layout::{ROWS_SHOWN, Section};
 use web::report::{ReportBuilder, ReportTable};
 
-use super::context::{FILE_ROWS_MAX, StockContext, StoreSelection, ViewQuery, parse_optional};
+use super::context::{FILE_ROWS_MAX, StockContext, StoreSelection, ViewQuery};
 use super::list::unit_cost;
-use super::offers;
-use super::{DOCUMENT, ITEM, PageResult, STOCK, StockBackend, StockPageError, label};
+use super::{DOCUMENT, ITEM, PageResult, STOCK, StockBackend, StockPageError, label, offers};
 use crate::catalogue::{ItemFinder, NamesByCode, unit_of};
 use crate::ledger::{self, StoredMovement};
 use crate::offers::OfferTerms;
@@ -407,7 +406,7 @@ fn read_offer(context: &StockContext, form: &StockItemForm, item: &str, unit: Un
         item: item.to_owned(),
         article: form.article.clone(),
         buying_unit: context.quantity("buying_unit", &form.buying_unit, unit)?,
-        price: parse_optional("agreed_price", &form.agreed_price, |text| cell::price(text, context.decimals()))?,
+        price: cell::optional("agreed_price", &form.agreed_price, |text| cell::price(text, context.decimals()))?,
     })
 }
 

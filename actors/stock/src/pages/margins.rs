@@ -28,7 +28,7 @@ use web::page_layout::Section;
 use web::report::{ReportBuilder, ReportTable, percent};
 use web::rights::ChangeCatalogue;
 
-use super::context::{StockContext, StoreSelection, ViewQuery, parse_optional};
+use super::context::{StockContext, StoreSelection, ViewQuery};
 use super::list::unit_cost;
 use super::{MARGINS, PageResult, StockBackend, label};
 use crate::balances::{self, ItemBalance};
@@ -230,7 +230,7 @@ fn read_rule(context: &StockContext, number: usize, row: &RuleRow) -> Result<Mar
         return Err(validation_error!(field, "form-not-percent", given = sheets::excerpt(&row.margin_percent)));
     };
     let ending =
-        parse_optional(&format!("{number}.ending"), &row.ending, |text| cell::money(text, context.decimals()))?;
+        cell::optional(&format!("{number}.ending"), &row.ending, |text| cell::money(text, context.decimals()))?;
     Ok(MarginRule { group: row.group.clone(), margin, ending })
 }
 

@@ -11,6 +11,7 @@ use domain::validation::ValidationError;
 use domain::{require, validation_error};
 use messages::v1::business::StoreProfile;
 use pdf::{BusinessPaper, PaperColumn, PaperFact, PaperParty, PaperSize, PdfError};
+use program::mail::{MailedFile, OutgoingMail};
 use web::http_error::HttpError;
 use web::report::export::attachment;
 use web::texts::Localizer;
@@ -18,7 +19,6 @@ use web::texts::Localizer;
 use super::context::StockContext;
 use super::{PageResult, label};
 use crate::offers::{self, SupplierOffer};
-use crate::ports::SupplierMail;
 use crate::reports::number;
 use crate::suppliers::{self, Supplier};
 use crate::{StockError, catalogue};
@@ -206,14 +206,13 @@ pub(super) async fn mail(context: &StockContext, order: &StockDocument) -> PageR
     }
 
     let words = || [("number", number(order).into()), ("buyer", paper.buyer_name().into())];
-    let mail = SupplierMail {
+    let mail = OutgoingMail {
+        language: context.l10n.language(),
         to: to.clone(),
         subject: paper.l10n.tr_with("order-mail-subject", words()),
         text: paper.l10n.tr_with("order-mail-text", words()),
-        file_name: paper.file_name(),
-        content_type: CONTENT_TYPE,
-        file: paper.to_pdf().await?,
+        file: Some(MailedFile::pdf(paper.file_name(), paper.to_pdf().await?)),
     };
-    context.page.ports.mail.send(context.l10n.language(), mail).await?;
+    context.page.mailer.send(mail).await?;
     Ok(context.stock().note_mailed(&context.principal.name, order.id, to).await?)
 }

@@ -13,7 +13,7 @@ use web::page::Page;
 use web::page_layout::Section;
 use web::report::ReportBuilder;
 
-use super::context::{StockContext, ViewQuery, parse_optional};
+use super::context::{StockContext, ViewQuery};
 use super::{PageResult, SUPPLIERS, StockBackend, debts, offers};
 use crate::StockError;
 use crate::rights::{ManageStock, ViewStock};
@@ -163,7 +163,7 @@ async fn save(context: &StockContext, query: &SupplierQuery, form: &SupplierForm
         context.stock().add_warehouse(&form.warehouse).await?;
     } else {
         let days =
-            |name, text| parse_optional(name, text, |text| cell::whole(text, u32::MAX)).map(Option::unwrap_or_default);
+            |name, text| cell::optional(name, text, |text| cell::whole(text, u32::MAX)).map(Option::unwrap_or_default);
         let supplier = Supplier {
             id: query.id.clone(),
             name: form.name.clone(),
@@ -171,7 +171,7 @@ async fn save(context: &StockContext, query: &SupplierQuery, form: &SupplierForm
             contact: form.contact.clone(),
             email: form.email.clone(),
             address: form.address.clone(),
-            payment_days: parse_optional("payment_days", &form.payment_days, |text| cell::whole(text, u32::MAX))?,
+            payment_days: cell::optional("payment_days", &form.payment_days, |text| cell::whole(text, u32::MAX))?,
             lead_days: days("lead_days", &form.lead_days)?,
             interval_days: days("interval_days", &form.interval_days)?,
         };

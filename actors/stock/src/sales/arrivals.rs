@@ -1,10 +1,10 @@
 //! Notes in memory which receipts this process applies, and slows their intake to the pace of posting.
 
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use futures_util::future::BoxFuture;
-use link::apply::{Apply, ApplyOutcome};
+use link::apply::DocumentHook;
 use link::incoming::IncomingDocument;
 use messages::v1::document::Document;
 use sea_orm::{DatabaseTransaction, DbErr};
@@ -39,14 +39,14 @@ impl SharedBacklog {
         self.lock().status(Instant::now())
     }
 
-    fn note(&self, batch: &[IncomingDocument], outcomes: &[ApplyOutcome]) {
+    fn note(&self, documents: &[&IncomingDocument]) {
         if self.is_unused.load(Ordering::Relaxed) {
             return;
         }
         let at = Instant::now();
         let mut backlog = self.lock();
-        for (document, outcome) in batch.iter().zip(outcomes) {
-            if let (ApplyOutcome::Applied, Ok(Document::ReceiptClosed(receipt))) = (outcome, document.decoded()) {
+        for &document in documents {
+            if let Ok(Document::ReceiptClosed(receipt)) = document.decoded() {
                 let sequence = i64::try_from(receipt.sequence).unwrap_or(i64::MAX);
                 let arrival =
                     ArrivedReceipt { at, till: receipt.till.0.into(), sequence, document: Some(document.clone()) };
@@ -75,28 +75,17 @@ impl SharedBacklog {
     }
 }
 
-pub(super) struct ArrivalWatch {
-    pub(super) next: Arc<dyn Apply>,
-    pub(super) backlog: Arc<SharedBacklog>,
-}
-
-impl Apply for ArrivalWatch {
+impl DocumentHook for SharedBacklog {
     fn ready(&self) -> BoxFuture<'_, ()> {
-        Box::pin(async move {
-            self.backlog.wait_for_room().await;
-            self.next.ready().await;
-        })
+        Box::pin(self.wait_for_room())
     }
 
-    fn apply<'a>(
+    fn applied<'a>(
         &'a self,
-        transaction: &'a DatabaseTransaction,
-        batch: &'a [IncomingDocument],
-    ) -> BoxFuture<'a, Result<Vec<ApplyOutcome>, DbErr>> {
-        Box::pin(async move {
-            let outcomes = self.next.apply(transaction, batch).await?;
-            self.backlog.note(batch, &outcomes);
-            Ok(outcomes)
-        })
+        _: &'a DatabaseTransaction,
+        documents: &'a [&'a IncomingDocument],
+    ) -> BoxFuture<'a, Result<(), DbErr>> {
+        self.note(documents);
+        Box::pin(async { Ok(()) })
     }
 }

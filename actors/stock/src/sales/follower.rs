@@ -10,12 +10,11 @@ use db::Executor;
 use db::lease::FenceError;
 use db::partitions::PartitionShare;
 use futures_util::{StreamExt, stream};
-use link::apply::Apply;
+use link::apply::DocumentHook;
 use sea_orm::{DbBackend, DbErr};
 use tokio::sync::{Mutex, watch};
 use tokio::time::{Duration, Instant, sleep, timeout_at};
 
-use super::arrivals::ArrivalWatch;
 use super::{PostingStatus, cursors};
 use crate::Stock;
 
@@ -53,9 +52,9 @@ impl SalesFollower {
         SalesFollower { stock, partitions, schedule: Mutex::new(schedule) }
     }
 
-    /// Wraps `next`, so that the follower learns of the receipts that it applies, and can hold them back.
-    pub fn watching(&self, next: Arc<dyn Apply>) -> Arc<dyn Apply> {
-        Arc::new(ArrivalWatch { next, backlog: self.stock.backlog.clone() })
+    /// By this hook the follower learns of the receipts that are applied, and can hold them back.
+    pub fn hook(&self) -> Arc<dyn DocumentHook> {
+        self.stock.backlog.clone()
     }
 
     pub fn status(&self) -> PostingStatus {

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use chrono::NaiveDate;
 use futures_util::future::BoxFuture;
 use messages::v1::receipt::Receipt;
+use program::events::EventPublisher;
 use runtime::clock::Clock;
 use sea_orm::{DatabaseTransaction, DbErr, TransactionTrait};
 use tokio::sync::OnceCell;
@@ -58,7 +59,7 @@ async fn change_within(outer: &DatabaseTransaction, store: &str) -> Result<Stock
         clock,
         deposits: OnceCell::new(),
         balance_cache: Arc::default(),
-        watcher: None,
+        events: EventPublisher::default(),
         lists_in_trail: false,
     })
 }

@@ -13,12 +13,13 @@ use domain::stock::document::{StockDocument, StockDocumentKind};
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, join_all};
 use harness::eventually;
+use link::apply::{Apply, DocumentPipeline};
 use messages::v1::receipt::Receipt;
+use program::events::{EncodedEvent, EventKind, EventPublisher, EventQueue};
 use sandbox::books::{Books, Moment, all_day_sums, assert_same, document, pieces, receipt};
 use sandbox::in_system;
 use sea_orm::{DatabaseTransaction, DbErr};
 use stock::Stock;
-use stock::ports::{LevelWatcher, StoreLevels};
 use stock::sales::follower::{ROUND_PAUSE, SalesFollower};
 use tempfile::TempDir;
 use tokio::sync::{Semaphore, watch};
@@ -63,11 +64,16 @@ impl PostingGate {
     }
 }
 
-impl LevelWatcher for PostingGate {
-    fn levels_changed<'a>(
+impl EventQueue for PostingGate {
+    fn is_wanted<'a>(&'a self, _: &'a dyn db::Executor, _: EventKind) -> BoxFuture<'a, Result<bool, DbErr>> {
+        Box::pin(async { Ok(true) })
+    }
+
+    fn queue<'a>(
         &'a self,
         _: &'a DatabaseTransaction,
-        _: &'a [StoreLevels],
+        _: EventKind,
+        _: Vec<EncodedEvent>,
     ) -> BoxFuture<'a, Result<(), DbErr>> {
         Box::pin(async move {
             self.entered.add_permits(1);
@@ -75,6 +81,12 @@ impl LevelWatcher for PostingGate {
             Ok(())
         })
     }
+}
+
+fn intake_of(follower: &SalesFollower) -> Arc<dyn Apply> {
+    let mut intake = DocumentPipeline::new(TradeLedger::new(false));
+    intake.add(follower.hook());
+    Arc::new(intake)
 }
 
 pub(super) fn hour(number: i64) -> Moment {
@@ -134,7 +146,11 @@ fn costs_cross_between_stores_that_are_posted_at_once_and_a_closing_waits_for_th
         let gate = PostingGate::closed();
         let post = async |store| {
             let share = lease_of(&books, store).await;
-            other_process(&books).watched_by(gate.clone()).catch_up_share(&share).await.expect("posted");
+            other_process(&books)
+                .publishing_to(EventPublisher::new(gate.clone()))
+                .catch_up_share(&share)
+                .await
+                .expect("posted");
         };
         tokio::join!(post("S1"), post("S2"), async {
             gate.wait_for(2).await;
@@ -161,7 +177,7 @@ fn a_poster_that_loses_its_lease_stops_after_its_step_and_the_next_owner_goes_on
         books.take(&[sales("S1", 520), sales("S2", 3)].concat()).await;
         let share = lease_of(&books, "S1").await;
         let gate = PostingGate::closed();
-        let first = other_process(&books).watched_by(gate.clone());
+        let first = other_process(&books).publishing_to(EventPublisher::new(gate.clone()));
         let (result, ()) = tokio::join!(first.catch_up_share(&share), async {
             gate.wait_for(1).await;
             assert!(lease_of(&books, "S1").await.is_empty(), "an open step blocks the takeover");
@@ -187,7 +203,7 @@ fn the_intake_waits_for_a_follower_that_advances_but_not_for_one_that_is_stuck()
     in_system(async {
         let (_folder, books) = open(&["S1"]).await;
         let follower = SalesFollower::new(books.stock.clone(), PartitionShare::always_whole());
-        let intake = follower.watching(Arc::new(TradeLedger::new(false)));
+        let intake = intake_of(&follower);
         books.take_through(&*intake, &sales("S1", 6_100)).await;
         assert!(intake.ready().now_or_never().is_some(), "the follower has never run");
 
@@ -213,7 +229,7 @@ fn a_follower_posts_from_memory_only_what_its_database_has() {
         let (_folder, books) = open(&["S1", "S2"]).await;
         let (_other_folder, elsewhere) = open(&[]).await;
         let follower = SalesFollower::new(books.stock.clone(), PartitionShare::always_whole());
-        let intake = follower.watching(Arc::new(TradeLedger::new(false)));
+        let intake = intake_of(&follower);
         let seen = sales("S1", 3);
         books.take_through(&*intake, &seen[..2]).await;
         // To the follower, this is a transaction that was rolled back.
@@ -237,7 +253,7 @@ fn a_follower_does_not_trust_its_memory_of_a_till_whose_documents_are_not_all_ap
         let (_folder, books) = open(&stores).await;
         let (_other_folder, elsewhere) = open(&[]).await;
         let follower = SalesFollower::new(books.stock.clone(), PartitionShare::always_whole());
-        let intake = follower.watching(Arc::new(TradeLedger::new(false)));
+        let intake = intake_of(&follower);
         // It remembers returns that were rolled back, and the database has sales with their numbers.
         elsewhere.take_through(&*intake, &stores.map(|store| one_piece(store, 1, hour(2), true))).await;
         books.take(&stores.map(|store| one_piece(store, 1, hour(2), false))).await;

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use web::idempotency::KeyedRequest;
 use db::changes::LoggedChange;
 use db::database::Database;
 use db::trail::{self, TrailAction};
@@ -16,6 +15,7 @@ use link::requests::{RequestRefusal, Responder, require_store};
 use runtime::clock::Clock;
 use sea_orm::{DatabaseTransaction, DbErr};
 use uuid::Uuid;
+use web::idempotency::KeyedRequest;
 
 use super::content::{ChainProgramme, VenueMembership};
 use super::file::{OPEN_ORDERS_MAX, PlanningRequest, VenueFile};

@@ -1,8 +1,8 @@
 //! Shows lists of structs as tables of inputs, and reads them back.
 
-use domain::money::plain_amount;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
+use sheets::cell::plain_amount;
 use web::forms::{self, Field, FieldKind, cell, choice};
 use web::http_error::HttpError;
 use web::texts::Localizer;

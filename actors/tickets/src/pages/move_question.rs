@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use web::idempotency::FORM_ID;
 use actix_web::HttpResponse;
 use askama::Template;
 use chrono::NaiveDate;
 use web::forms::{FormData, text};
 use web::http_error::HttpError;
+use web::idempotency::FORM_ID;
 use web::page_layout::{PageLayout, Section};
 use web::table::TableOf;
 use web::texts::Localizer;

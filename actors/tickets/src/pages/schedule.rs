@@ -5,6 +5,7 @@ use std::ops::Range;
 use actix_web::web::Query;
 use chrono::{Datelike, Days, NaiveDate, NaiveTime, TimeDelta};
 use domain::business_day::DayEnd;
+use domain::hours::read_time;
 use domain::validation::ValidationError;
 use domain::{require, validation_error};
 use serde::Deserialize;
@@ -117,12 +118,13 @@ struct SeriesForm {
 /// later one is in the next night. A range gives a start `every` so often.
 fn read_times(typed: &str, every: Option<TimeDelta>) -> Result<Vec<TimeDelta>, ValidationError> {
     let typed = typed.split(['-', '–']).map(str::trim).collect::<Vec<_>>().join("-");
+    // Spaces separate times, but "7:00 PM" is one.
+    let typed = ["am", "pm", "AM", "PM"].iter().fold(typed, |typed, half| typed.replace(&format!(" {half}"), half));
     let mut times: Vec<TimeDelta> = Vec::new();
     let mut has_range = false;
     for word in typed.split([',', ' ', ';']).filter(|word| !word.is_empty()).take(TIMES_MAX + 1) {
         let read = |text: &str, before: Option<&TimeDelta>| {
-            let time = NaiveTime::parse_from_str(&text.replace('.', ":"), "%H:%M");
-            let time = time.map_err(|_| validation_error!("", "bad-time", name = word))?;
+            let time = read_time(text).ok_or_else(|| validation_error!("", "bad-time", name = word))?;
             let is_late_show =
                 time < DayEnd::AFTER_LATE_SHOWS.time() && before.is_some_and(|before| *before > time - NaiveTime::MIN);
             Ok::<_, ValidationError>(time - NaiveTime::MIN + TimeDelta::days(is_late_show.into()))

@@ -2,6 +2,7 @@
 
 use chrono::{Datelike, NaiveDateTime};
 use serde_json::{Value, json};
+use sheets::cell::DateOrder;
 use web::forms::{Choice, Field, FieldKind, Form, FormData, button, cell, choice};
 use web::http_error::HttpError;
 use web::texts::Localizer;
@@ -27,7 +28,7 @@ pub(super) fn scale_choices(programme: &Programme) -> Vec<Choice> {
 
 pub(super) fn read_moment(l10n: &Localizer, values: &Value, name: &str) -> Result<Option<NaiveDateTime>, HttpError> {
     let Some(typed) = cell(values, name) else { return Ok(None) };
-    match NaiveDateTime::parse_from_str(&typed.replace(' ', "T"), MOMENT_FORMAT) {
+    match sheets::cell::moment(&typed, DateOrder::Unknown) {
         Ok(moment) if (1_000..9_000).contains(&moment.year()) => Ok(Some(moment)),
         _ => Err(HttpError::about_field(name, &l10n.tr_with("bad-moment", [("name", typed.into())]))),
     }

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use actix_web::HttpRequest;
 use actix_web::web::{Data, Path};
 use askama::Template;
+use program::mail::OutgoingMail;
 use serde::Deserialize;
 use uuid::Uuid;
 use web::body::FormBody;
@@ -23,10 +24,10 @@ use super::public::views::{SeatOrderTemplate, read_wish};
 use super::storefront::{ShopVisit, for_buyers};
 use crate::VenueTime;
 use crate::programme::{Programme, Session, SessionId};
+use crate::shop::TicketShop;
 use crate::shop::purchase::{SeatWish, TicketBuyer};
 use crate::shop::waiting::line::{WaitingGuest, WaitingOutcome, WaitingStatus, takes_waiting_guests};
 use crate::shop::waiting::stored;
-use crate::shop::{ShopMail, TicketShop};
 
 const GUEST: &str = "/shop/waiting/{id}";
 const JOINING: &str = "/shop/{store}/{session}/waiting";
@@ -131,7 +132,7 @@ impl LineVisit {
         }
     }
 
-    fn confirmation(&self, guest: &WaitingGuest) -> ShopMail {
+    fn confirmation(&self, guest: &WaitingGuest) -> OutgoingMail {
         let ShopVisit { front, settings, .. } = &self.visit;
         let Session { show, starts, .. } = &self.offer.session;
         let paragraphs = [
@@ -140,12 +141,12 @@ impl LineVisit {
             format!("{}\n{}{}", front.l10n.tr("waiting-mail-link"), settings.settings.public_url, guest_path(guest)),
             settings.settings.contact.clone(),
         ];
-        ShopMail {
+        OutgoingMail {
             language: guest.buyer.language,
             to: guest.buyer.email.clone(),
             subject: front.l10n.tr_with("waiting-mail-subject", [("name", show.as_str().into())]),
             text: paragraphs.join("\n\n"),
-            pdf: None,
+            file: None,
         }
     }
 }

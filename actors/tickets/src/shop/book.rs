@@ -12,12 +12,14 @@ use db::database::Database;
 use db::trail::{self, Redo, TrailAction};
 use db::writes::Writes;
 use db::{Executor, RawSql};
+use program::events::{Event, EventKind, EventPublisher};
 use program::feature::NodeContext;
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;
 use runtime::reference::{ASK_DEADLINE, ActorRef};
 use runtime::spec::{ChildSpec, Overflow};
 use sea_orm::{DbBackend, DbErr};
+use serde::Serialize;
 use tokio::sync::{broadcast, oneshot};
 use tokio::time::timeout;
 use uuid::Uuid;
@@ -94,10 +96,12 @@ impl PurchaseBook {
         let is_shared = database.reader.backend() == DbBackend::Postgres;
         let commits = broadcast::Sender::new(COMMITS_REMEMBERED);
         let announced = commits.clone();
+        let events = context.events.clone();
         let spec = ChildSpec::of("shop/book", "purchase_writer", move || PurchaseWriter {
             database: database.clone(),
             clock: clock.clone(),
             commits: announced.clone(),
+            events: events.clone(),
             waiting: BTreeMap::new(),
         });
         PurchaseBook {
@@ -131,7 +135,23 @@ impl PurchaseBook {
     }
 }
 
+/// An order of the online shop was placed, paid, issued, refunded or given up.
+#[derive(Serialize)]
+struct TicketOrderChanged<'a> {
+    store: &'a str,
+    number: u64,
+}
+
+impl Event for TicketOrderChanged<'_> {
+    const KIND: EventKind = EventKind::TicketOrderChanged;
+
+    fn store(&self) -> Option<&str> {
+        Some(self.store)
+    }
+}
+
 struct PurchaseWriter {
+    events: EventPublisher,
     database: Database,
     clock: Clock,
     commits: broadcast::Sender<CommittedPurchases>,
@@ -168,10 +188,13 @@ impl PurchaseWriter {
         for statement in shop.statements {
             writes.add(statement).await?;
         }
+        let mut events = Vec::new();
         for purchase in changed.values().filter(|purchase| purchase.needs_trail(before.get(&purchase.id))) {
             writes.add(trail::insert(&TrailAction::unlisted(Redo::step(restoring::REDO, purchase)))).await?;
+            events.push(TicketOrderChanged { store, number: purchase.number });
         }
         writes.flush().await?;
+        self.events.publish(&transaction, &events).await?;
         transaction.commit().await?;
 
         self.commits.send(Arc::new(changed)).ok();

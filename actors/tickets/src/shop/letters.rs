@@ -5,13 +5,13 @@ use domain::ids::ReceiptId;
 use domain::money::Money;
 use messages::v1::business::Directory;
 use pdf::{PaperFact, PaperSize, PaperTicket, TicketPaper};
+use program::mail::{MailedFile, OutgoingMail};
 use web::qr::QrGrid;
 use web::texts::{Language, Localizer};
 
 use super::billing::PurchaseBill;
 use super::purchase::{Purchase, PurchaseLetter, PurchaseRefund, PurchasedTicket, TicketValidity};
 use super::settings::ShopSettings;
-use super::{ShopAttachment, ShopMail};
 use crate::ticket::Ticket;
 use crate::wording::weekday;
 
@@ -102,7 +102,7 @@ impl<'a> PurchasePapers<'a> {
     }
 
     /// It has the tickets that admit now. It lacks the order's address, since single pages are handed on.
-    pub(crate) fn pdf(&self) -> Option<ShopAttachment> {
+    pub(crate) fn pdf(&self) -> Option<MailedFile> {
         let tickets = Vec::from_iter((0..self.purchase.tickets.len()).filter_map(|index| self.paper_ticket(index)));
         if tickets.is_empty() {
             return None;
@@ -110,7 +110,7 @@ impl<'a> PurchasePapers<'a> {
         let note = joined(&[&self.order_name(), &self.l10n.tr("buy-paper-note"), &self.settings.contact], "\n");
         let paper = TicketPaper { title: self.venue.clone(), tickets, note, size: self.size };
         let bytes = paper.to_pdf().inspect_err(|error| tracing::error!(%error, "tickets not laid out")).ok()?;
-        Some(ShopAttachment { name: format!("tickets-{}.pdf", self.purchase.number), bytes })
+        Some(MailedFile::pdf(format!("tickets-{}.pdf", self.purchase.number), bytes))
     }
 
     fn ticket_line(&self, bought: &PurchasedTicket) -> String {
@@ -223,18 +223,18 @@ pub(super) fn compose(
     letter: PurchaseLetter,
     settings: &ShopSettings,
     directory: &Directory,
-) -> ShopMail {
+) -> OutgoingMail {
     let language = purchase.buyer.language;
     let papers = PurchasePapers::new(purchase, language, settings, directory);
     let link =
         format!("{}\n{}\n{}", papers.order_name(), settings.order_url(purchase.id), papers.l10n.tr("buy-mail-link"));
     let signature = joined(&[&papers.venue, &settings.contact], "\n");
     let has_tickets = matches!(letter, PurchaseLetter::Tickets | PurchaseLetter::Changed);
-    ShopMail {
+    OutgoingMail {
         language,
         to: purchase.buyer.email.clone(),
         subject: papers.subject(letter),
         text: joined(&[papers.opening(letter), papers.details(letter), link, signature], "\n\n"),
-        pdf: if has_tickets { papers.pdf() } else { None },
+        file: if has_tickets { papers.pdf() } else { None },
     }
 }

@@ -2,7 +2,7 @@
 
 use db::bulk::UpsertSpec;
 use db::{Executor, QueryExt, RawSql};
-use domain::item::search_form;
+use domain::search::fold;
 use domain::word::word_of;
 use messages::codec::{decode, to_body};
 use sea_orm::{DatabaseTransaction, DbErr, FromQueryResult, Value};
@@ -55,7 +55,7 @@ pub(super) fn values(purchase: &Purchase) -> [Value; 13] {
         (purchase.number as i64).into(),
         purchase.placed_ms.into(),
         i64::from(purchase.wish.session).into(),
-        search_form(&format!("{} {}", purchase.buyer.name, purchase.buyer.email)).into(),
+        fold(&format!("{} {}", purchase.buyer.name, purchase.buyer.email)).into(),
         word_of(&purchase.status).into(),
         purchase.ends().map_or(purchase.placed_ms, |ends| ends.and_utc().timestamp_millis()).into(),
         purchase.payment.as_ref().map(|payment| payment.id.clone()).into(),

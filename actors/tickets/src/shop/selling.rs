@@ -90,7 +90,7 @@ impl TicketShop {
         if !self.settings.current().await?.settings.venues.get(&new.store).is_some_and(|venue| venue.is_open) {
             return Err(ShopRefusal::Closed.into());
         }
-        if !self.mailer.is_address(&new.buyer.email) {
+        if !domain::mail::is_address(&new.buyer.email) {
             return Err(ShopRefusal::BadAddress.into());
         }
         let wish = &new.wish;
@@ -233,7 +233,7 @@ impl TicketShop {
     }
 
     pub(crate) async fn resend(&self, id: Uuid, email: &str) -> Result<Purchase, ShopError> {
-        if !self.mailer.is_address(email) {
+        if !domain::mail::is_address(email) {
             return Err(ShopRefusal::BadAddress.into());
         }
         self.apply(&self.purchase(id).await?, PurchaseEvent::Resent { email: email.trim().to_owned() }).await

@@ -11,6 +11,7 @@ use db::changes::{self, LoggedChange};
 use db::trail::{self, Redo, TrailAction};
 use db::{Executor, QueryExt, node_settings};
 use program::feature::NodeContext;
+use program::mail::OutgoingMail;
 use program::recovery::RedoOutcome;
 use sea_orm::{DatabaseTransaction, DbErr};
 use serde::de::IgnoredAny;
@@ -22,7 +23,7 @@ use self::line::{WaitingGuest, WaitingRefusal, WaitingStatus};
 use super::purchase::Purchase;
 use super::refusal::ShopRefusal;
 use super::settings::LOG_AREA;
-use super::{ShopError, ShopMail, TicketShop, rows};
+use super::{ShopError, TicketShop, rows};
 
 /// The kind of [`Redo`] whose state is a [`WaitingGuest`].
 const REDO: &str = "ticket_waiting";
@@ -89,8 +90,8 @@ impl TicketShop {
     }
 
     /// Adds the guest and queues their confirmation, both or neither.
-    pub(crate) async fn join_waiting_list(&self, guest: &WaitingGuest, mail: ShopMail) -> Result<(), JoiningError> {
-        if !self.mailer.is_address(&guest.buyer.email) {
+    pub(crate) async fn join_waiting_list(&self, guest: &WaitingGuest, mail: OutgoingMail) -> Result<(), JoiningError> {
+        if !domain::mail::is_address(&guest.buyer.email) {
             return Err(ShopRefusal::BadAddress.into());
         }
         // Those who are turned away must not hold up the writer, which buyers need.

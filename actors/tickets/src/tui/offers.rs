@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use domain::search::SearchText;
 use tui::key::KeyCode;
 use tui::navigation::moved;
-use web::contributions::SearchText;
 
 use super::hall::{HallView, SeatPurpose};
 use super::touch::OfferTab;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use chrono::NaiveDateTime;
-use domain::item::search_form;
+use domain::search::SearchText;
 use domain::validation::is_plain;
 use program::size_limit::fitting;
 use serde::{Deserialize, Serialize};
@@ -181,8 +181,8 @@ impl Venue {
         if let Some(booking) = text.parse().ok().and_then(|number| self.bookings.get(&number)) {
             return vec![booking.clone()];
         }
-        let text = search_form(text);
-        let matching = self.bookings.values().filter(|booking| search_form(&booking.name).contains(&text));
+        let text = SearchText::new(text);
+        let matching = self.bookings.values().filter(|booking| text.matches(&booking.name));
         let mut matching: Vec<&Booking> = matching.collect();
         matching.sort_by_key(|booking| booking.tickets.first().map(|ticket| ticket.starts));
         fitting(matching.into_iter().take(FOUND_MAX).cloned())

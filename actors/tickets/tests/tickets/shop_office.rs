@@ -137,6 +137,24 @@ async fn numbers(visitor: &Visitor, query: &str) -> Vec<u64> {
 }
 
 #[test]
+fn a_webhook_hears_of_an_online_order() {
+    in_system(async {
+        let receiver = sandbox::webhooks::Receiver::start();
+        let online = OnlineHouse::open(0, 0).await;
+        let url = format!("http://{}/site", receiver.address);
+        let hook = [("name", "site"), ("url", &url), ("events", "ticket_order.changed")];
+        online.owner.submit("/deliveries/channel?kind=webhook", &hook).await;
+        let session = online.on_sale(RED, 120).await;
+        online.buyer("ann@example.com").buy(session, &[0]).await;
+
+        let call = sandbox::until("a call", async || receiver.calls().pop()).await;
+        assert_eq!(call.event["data"], serde_json::json!({ "store": "S1", "number": 1 }));
+        online.close().await;
+        receiver.stop().await;
+    });
+}
+
+#[test]
 #[ignore = "slow"]
 fn staff_find_the_orders_of_their_own_venues_and_never_see_the_key_to_the_tickets() {
     in_system(async {

@@ -8,20 +8,21 @@ use std::collections::{BTreeSet, HashMap};
 use db::QueryExt;
 use db::database::Database;
 use domain::barcode::identity;
-use domain::item::word_form;
+use domain::search::fold;
+use domain::text::word_form;
 use link::datasets::DatasetRow;
 use messages::codec::from_body;
 use messages::v1::catalogue::Item;
 use sea_orm::{DatabaseTransaction, DbErr, FromQueryResult, Value};
 
-use super::rows::{BARCODE, CODE, PLU, PRODUCT};
+use super::rows::{BARCODE, CODE, PLU, PRODUCT, indexed_words};
 use super::sink::{batch_of, insert, signed};
 
 /// How many identities collect in the small table before they move to the large one: enough to spread each page write
 /// over many rows, few enough to move in a fraction of a second.
 const IDENTITIES_RECENT_MAX: i64 = 100_000;
-/// From this `user_version` of the file on, the barcodes of packs and the codes of products are among the identities.
-const INDEX_VERSION: i64 = 2;
+/// From this `user_version` of the file on, packs and products are among the identities, and names have folded words.
+const INDEX_VERSION: i64 = 3;
 const REINDEXED_PAGE_ROWS: usize = 1_000;
 
 #[derive(FromQueryResult)]
@@ -69,7 +70,7 @@ pub(super) async fn save(transaction: &DatabaseTransaction, changes: Vec<Dataset
         let id = old.as_ref().map_or(next_id, |old| old.id);
         next_id = next_id.max(id + 1);
         let (old_identities, old_words) = match old.and_then(|old| old.item) {
-            Some(old) => (identities(&old), Some(word_form(&old.name))),
+            Some(old) => (identities(&old), Some(indexed_words(&old.name).join(" "))),
             None => (BTreeSet::new(), None),
         };
         let new_identities = identities(&item);
@@ -80,7 +81,7 @@ pub(super) async fn save(transaction: &DatabaseTransaction, changes: Vec<Dataset
             writes.identities.push([value.as_str().into(), (*kind).into(), id.into()]);
         }
 
-        let words = word_form(&item.name);
+        let words = indexed_words(&item.name).join(" ");
         if old_words.as_ref() != Some(&words) {
             if old_words.is_some() {
                 delete_words(transaction, id).await?;
@@ -92,7 +93,7 @@ pub(super) async fn save(transaction: &DatabaseTransaction, changes: Vec<Dataset
     write(transaction, writes).await
 }
 
-/// Indexes, once, the packs and products of the items that an earlier release has stored without knowing those fields.
+/// Indexes, once, what an earlier release has left out of the items that it has stored.
 pub(super) async fn update_index(database: &Database) -> Result<(), DbErr> {
     let version = db::sql("PRAGMA user_version", []).fetch_value::<i64>(&database.writer).await?;
     if version >= Some(INDEX_VERSION) {
@@ -100,11 +101,7 @@ pub(super) async fn update_index(database: &Database) -> Result<(), DbErr> {
     }
 
     let transaction = database.begin().await?;
-    let select = format!(
-        "SELECT id, body FROM item WHERE id > $1 AND \
-         (instr(body, CAST('pack_barcodes' AS BLOB)) > 0 OR instr(body, CAST('variant_of' AS BLOB)) > 0) \
-         ORDER BY id LIMIT {REINDEXED_PAGE_ROWS}"
-    );
+    let select = format!("SELECT id, body FROM item WHERE id > $1 ORDER BY id LIMIT {REINDEXED_PAGE_ROWS}");
     let mut after_id = 0_i64;
     loop {
         let page = db::sql(select.clone(), [after_id.into()]).fetch_rows::<ItemBody>(&transaction).await?;
@@ -113,6 +110,10 @@ pub(super) async fn update_index(database: &Database) -> Result<(), DbErr> {
         let mut writes = ItemWrites::default();
         for row in page {
             let Ok(item) = from_body::<Item>(&row.body) else { continue };
+            if fold(&item.name) != word_form(&item.name) {
+                delete_words(&transaction, row.id).await?;
+                writes.words.push([row.id.into(), indexed_words(&item.name).join(" ").into()]);
+            }
             let packs = item.pack_barcodes.iter().map(|pack| (BARCODE, identity(&pack.barcode)));
             for (kind, value) in packs.chain(item.variant_of.map(|product| (PRODUCT, product))) {
                 writes.identities.push([value.into(), kind.into(), row.id.into()]);

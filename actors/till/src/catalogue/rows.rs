@@ -7,7 +7,8 @@ use db::{Executor, QueryExt, RawSql, SelectExt};
 use domain::barcode::in_store::InStoreRules;
 use domain::ids::OperatorNumber;
 use domain::item::variant::{VARIANTS_MAX, sort_variants};
-use domain::item::word_form;
+use domain::search::{SearchText, fold};
+use domain::text::word_form;
 use messages::codec::from_body;
 use messages::v1::catalogue::{BarcodeRule, Item, Operator};
 use migrations::till::dataset_cursor;
@@ -139,14 +140,30 @@ impl Catalogue {
     }
 }
 
-pub(super) fn words_of(form: &str) -> impl Iterator<Item = &str> {
+fn words_of(form: &str) -> impl Iterator<Item = &str> {
     form.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty())
+}
+
+/// Returns the words by whose beginnings a name is found: "l’Été" gives "l", "été", "ete" and "lete". Those that are not
+/// folded come first, and serve a till that goes back to an earlier release.
+pub(super) fn indexed_words(name: &str) -> Vec<String> {
+    let mut words = Vec::from_iter(words_of(&word_form(name)).map(str::to_owned));
+    let folded_parts = Vec::from_iter(words.iter().flat_map(|word| word.split('ʼ')).map(fold));
+    for word in folded_parts.iter().map(String::as_str).chain(words_of(&fold(name))) {
+        if !word.is_empty() && words.iter().all(|known| known != word) {
+            words.push(word.to_owned());
+        }
+    }
+    words
+}
+
+pub(super) fn typed_words(text: &SearchText) -> impl Iterator<Item = &str> {
+    text.words().iter().flat_map(|word| words_of(word))
 }
 
 /// Returns the items of [`Catalogue::by_name`] with their own prices.
 pub(super) async fn items_by_name(db: &dyn Executor, text: &str) -> Result<Vec<Item>, DbErr> {
-    let wanted = word_form(text);
-    let query = words_of(&wanted).map(|word| format!("\"{word}\"*")).collect::<Vec<_>>().join(" ");
+    let query = typed_words(&SearchText::new(text)).map(|word| format!("\"{word}\"*")).collect::<Vec<_>>().join(" ");
     if query.is_empty() {
         return Ok(Vec::new());
     }
@@ -154,8 +171,9 @@ pub(super) async fn items_by_name(db: &dyn Executor, text: &str) -> Result<Vec<I
     let select = "SELECT body FROM item WHERE id IN
         (SELECT rowid FROM item_words WHERE item_words MATCH $1 ORDER BY rowid LIMIT $2)";
     let mut items = fetch_items(db, db::sql(select, [query.into(), RANKED_NAMES_MAX.into()])).await?;
+    let wanted = fold(text);
     items.sort_by_cached_key(|item| {
-        let name = word_form(&item.name);
+        let name = fold(&item.name);
         (name != wanted, !name.starts_with(&wanted), name)
     });
     Ok(items)

@@ -3,19 +3,19 @@
 use std::collections::HashMap;
 
 use domain::ids::ItemCode;
-use domain::item::word_form;
+use domain::search::SearchText;
 use messages::v1::catalogue::Item;
 use sea_orm::DbErr;
 
-use super::rows::{self, words_of};
+use super::rows::{self, indexed_words, typed_words};
 use super::{Catalogue, LookupResult};
 
 /// Returns the code of the item's product if `text` says nothing of the variant itself.
 fn product_meant<'a>(item: &'a Item, text: &str) -> Option<&'a str> {
     let product = item.variant_of.as_deref()?;
-    let name = word_form(item.base_name.as_deref().unwrap_or_default());
-    let is_in_name = |typed: &str| words_of(&name).any(|word| word.starts_with(typed));
-    (product.starts_with(text) || words_of(&word_form(text)).all(is_in_name)).then_some(product)
+    let name = indexed_words(item.base_name.as_deref().unwrap_or_default());
+    let is_in_name = |typed: &str| name.iter().any(|word| word.starts_with(typed));
+    (product.starts_with(text) || typed_words(&SearchText::new(text)).all(is_in_name)).then_some(product)
 }
 
 impl Catalogue {

@@ -209,6 +209,24 @@ async fn a_name_is_found_by_the_beginnings_of_its_words() {
 }
 
 #[tokio::test]
+async fn names_that_an_earlier_release_has_indexed_are_found_without_their_accents() {
+    let shop = Fixture::new().await;
+    shop.keep(ITEMS, vec![put(1, &Item { name: "Crème d’Été".to_owned(), ..item("1", 100, &[], None) })]).await;
+    let as_before = "DELETE FROM item_words; INSERT INTO item_words (rowid, name) SELECT id, 'crème d’été' FROM item; \
+                     PRAGMA user_version = 2";
+    let file = shop.folder.path().join("catalogue.sqlite");
+    let database = Database::open_sqlite::<CatalogueMigrator>(&file).await.unwrap();
+    database.writer.execute_unprepared(as_before).await.unwrap();
+    database.close().await.unwrap();
+    assert!(shop.catalogue.by_name("creme", 10).await.unwrap().is_empty());
+
+    let shop = shop.reopened().await;
+    for typed in ["creme", "ete", "d'ete"] {
+        assert_eq!(shop.catalogue.by_name(typed, 10).await.unwrap().len(), 1, "{typed}");
+    }
+}
+
+#[tokio::test]
 async fn a_search_lists_a_product_once_unless_the_text_names_a_variant() {
     let shop = Fixture::new().await;
     let variant = |size: &str, price| Item {

@@ -8,6 +8,7 @@ use domain::journal::JournalEntry;
 use domain::loyalty::phone;
 use domain::reason::ReasonKind;
 use domain::receipt::{Line, ReceiptEvent};
+use domain::text::masked;
 use fleet::sealing::{OneTimeKey, SealError, SealedBox};
 use fleet::view::FaultKind;
 use fleet::wire::GridContent::{Number, Text, Time, Word};
@@ -149,7 +150,7 @@ fn outline_field(name: &str, value: &Value) -> String {
         return String::new();
     }
     if value.is_string() && name == "number" && phone::may_be_phone(&text) {
-        return format!("{name}: {}", phone::masked(&text));
+        return format!("{name}: {}", masked(&text));
     }
     format!("{name}: {text}")
 }

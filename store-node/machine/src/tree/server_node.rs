@@ -11,7 +11,7 @@ use dataserver::owner::{CatalogueOwner, StoreDatasets};
 use db::database::Database;
 use db::partitions::PartitionShare;
 use link::admit::KeysAndTokens;
-use link::apply::{Peer, PeerRole};
+use link::apply::{DocumentPipeline, Peer, PeerRole};
 use link::datasets::DatasetSink;
 use link::datasets::table::TableDatasets;
 use link::downlinks::DownlinkSettings;
@@ -28,7 +28,9 @@ use migrations::ScalesMigrator;
 use processing::ledger_writer::LedgerHandle;
 use processing::root_client::RootClient;
 use program::directory::DirectoryCache;
+use program::events::EventPublisher;
 use program::feature::{Feature, NodeContext, housekeeping};
+use program::mail::Mailer;
 use program::recovery::{self, RestoreSteps, TrailWriter};
 use program::server_database;
 use promotions::store::PricedItems;
@@ -118,7 +120,7 @@ async fn start_tree(
 
     let upstream = Arc::new(uplink.reference::<Question>());
     let requests = TradeAnswers::new(database.clone(), clock.clone()).asks(upstream.clone()).into_router();
-    let apply = Arc::new(TradeLedger::new(true));
+    let apply = DocumentPipeline::new(TradeLedger::new(true));
     let sections = parts.sections.clone();
     program::secrets::make_key(&folder)?;
     let mut context = NodeContext {
@@ -137,6 +139,8 @@ async fn start_tree(
         datasets_changed,
         directory,
         apply,
+        events: EventPublisher::default(),
+        mailer: Mailer::default(),
         requests,
     };
     recovery::datasets::take_part(&context, own_datasets, Notifier::new());

@@ -1,6 +1,7 @@
 //! The people who have come through the provider: what it last said about them, and blocking them here.
 
 use actix_web::web::Query;
+use domain::search::SearchText;
 use serde::Deserialize;
 use web::address::with_query;
 use web::body::FormBody;
@@ -53,11 +54,10 @@ fn confirmed_text(page: &AdminPage, user: &SsoUser) -> String {
 
 async fn list_section(page: &AdminPage, search: &str) -> Result<Section, HttpError> {
     let l10n = &page.l10n;
-    let wanted = search.to_lowercase();
+    let wanted = SearchText::new(search);
     let mut found = users::all(&page.database.reader).await.map_err(HttpError::internal)?;
     found.retain(|user| {
-        user.name.to_lowercase().contains(&wanted)
-            || users::grant_of(user).is_some_and(|grant| grant.stores.contains(search))
+        wanted.matches(&user.name) || users::grant_of(user).is_some_and(|grant| grant.stores.contains(search))
     });
     let table = TableOf::new(l10n.tr("sso-people"), found.iter().take(ROWS_SHOWN))
         .text(l10n.tr("field-name"), |user| Cell::link(&user.name, with_query(PEOPLE, [("name", user.name.as_str())])))

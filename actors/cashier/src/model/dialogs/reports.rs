@@ -5,6 +5,7 @@ use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::reason::ReasonKind;
 use domain::receipt::ReceiptKind;
+use domain::text::masked;
 use messages::v1::document::ShiftTotals;
 use messages::v1::orders::MUST_BE_SCANNED;
 use messages::v1::receipt::Receipt;
@@ -13,7 +14,7 @@ use messages::v1::till::{ItemShown, OpenCheck, PriceExplanation, Printout};
 use tui::model::{Dialog, DialogRow};
 
 use super::{NARROW, WIDE, sum};
-use crate::model::figures::{masked, tender_key};
+use crate::model::figures::tender_key;
 use crate::model::frame::calculation;
 use crate::model::taxes::{self, TaxCaption};
 use crate::promotion_texts::LineExplanation;

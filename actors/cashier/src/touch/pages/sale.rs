@@ -5,6 +5,7 @@ use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::receipt::{PriceVat, ReceiptKind};
 use domain::tender::Wallet;
+use domain::text::masked;
 use messages::v1::accounts::Identification;
 use messages::v1::catalogue::Item;
 use tui::tap::{KeyboardLayer, ScreenTap};
@@ -14,7 +15,7 @@ use super::keyboard::TouchKeyboard;
 use super::lines::{ShownLine, TotalRow, item_count, shown_lines, totals};
 use super::{PageSource, TouchButton, TouchMessage, capitalised, html, icon};
 use crate::actions::CashierAction;
-use crate::model::figures::{account_summary, exchange_refund, masked, piece_count};
+use crate::model::figures::{account_summary, exchange_refund, piece_count};
 use crate::screen::ScreenStage;
 use crate::texts::ScreenTexts;
 

@@ -5,13 +5,14 @@
 //! `entries` is compressed with zstd, and has a line of JSON for each entry in the same order.
 
 use bytes::Bytes;
+use domain::search::SearchText;
 use migrations::shared::{change_log, change_pack};
 use sea_orm::{DatabaseTransaction, DbBackend, DbErr, EntityTrait, FromQueryResult, Set};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use super::LoggedChange;
-use crate::filter::{SearchedText, SqlFilter};
+use crate::filter::SqlFilter;
 use crate::{Executor, QueryExt, SelectExt};
 
 /// One search for a subject looks at this many packs, which is five imports of a million rows.
@@ -186,14 +187,16 @@ pub async fn search(db: &dyn Executor, query: &PackQuery<'_>) -> Result<PackedEn
     let packs = candidates(db, query).await?;
     let searched_to = packs.get(query.packs_max() - 1).map(|oldest| oldest.id.clone());
 
-    let text = SearchedText::new(query.text);
+    let text = SearchText::new(query.text);
     let is_wanted = |id: &str, subject: &str| {
         (query.before.is_empty() || id < query.before) && (query.subject.is_empty() || subject == query.subject)
     };
     let mut entries = Vec::new();
     for pack in packs.iter().filter(|pack| pack.has_subject) {
         let mut found = unpack(db, &pack.id, is_wanted).await?;
-        found.retain(|entry| [&entry.subject, &entry.name, &entry.who].iter().any(|column| text.is_in(column)));
+        found.retain(|entry| {
+            text.is_empty() || text.matches(&format!("{} {} {}", entry.subject, entry.name, entry.who))
+        });
         entries.append(&mut found);
         if entries.len() >= query.limit {
             entries.truncate(query.limit);

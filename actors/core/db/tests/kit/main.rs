@@ -9,3 +9,4 @@ mod frozen;
 mod leases;
 mod months;
 mod queries;
+mod upgrades;

@@ -2,13 +2,6 @@
 
 use super::*;
 
-#[test]
-fn searched_text_loses_case_odd_spaces_and_invisible_characters() {
-    assert_eq!(word_form("\u{feff} ЁЛ\u{ad}КА\u{a0}\u{200b}\t ΟΔΟΣ М’ЯСО \n"), "елка οδος м’ясо");
-    assert_eq!(search_form("М’ЯСО  `1`"), "м'ясо '1'");
-    assert_eq!(search_form(" \u{2060} "), "");
-}
-
 fn milk() -> Item {
     Item::new(ItemCode("MILK".to_owned()), "Milk 1 l".to_owned(), Money::from_minor(8990), VatRate::None)
 }

@@ -11,7 +11,8 @@ use rust_decimal::Decimal;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{CODE_CHARS_MAX, Item, NAME_CHARS_MAX, search_form};
+use super::{CODE_CHARS_MAX, Item, NAME_CHARS_MAX};
+use crate::text::name_form;
 use crate::validation::{ValidationError, check_count, check_text};
 use crate::{require, validation_error};
 
@@ -171,7 +172,7 @@ enum ValueRank {
 
 impl ValueRank {
     fn of(value: &str) -> ValueRank {
-        let word = search_form(value);
+        let word = name_form(value);
         let place = |part: &str| CLOTHES_SIZES.split('|').position(|names| names.split('=').any(|name| name == part));
         if let Some(places) = word.split('/').map(str::trim).map(place).collect() {
             return ValueRank::Size(places);

@@ -79,11 +79,6 @@ pub fn may_be_phone(number: &str) -> bool {
     digits(number).is_some_and(|digits| Phone::read(&digits).is_some()) && !is_plain_card(number)
 }
 
-/// Says "…0789" of a card or a phone.
-pub fn masked(number: &str) -> String {
-    format!("…{}", number.get(number.len().saturating_sub(4)..).unwrap_or_default())
-}
-
 /// Whether two texts are one card or phone number.
 pub fn same(one: &str, other: &str) -> bool {
     let (Some(first), Some(second)) = (digits(one), digits(other)) else { return one == other };

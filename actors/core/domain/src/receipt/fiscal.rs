@@ -139,15 +139,9 @@ fn is_contact(text: &str) -> bool {
     if text.len() > CONTACT_CHARS_MAX || !text.bytes().all(|byte| byte.is_ascii_graphic()) {
         return false;
     }
-    match text.split_once('@') {
-        Some((user, host)) => {
-            let has_labels = host.contains('.') && host.split('.').all(|label| !label.is_empty());
-            !user.is_empty() && has_labels && !host.contains(['@', ',', ';'])
-        }
-        None => text.strip_prefix('+').is_some_and(|digits| {
-            PHONE_DIGITS.contains(&digits.len()) && digits.bytes().all(|byte| byte.is_ascii_digit())
-        }),
-    }
+    let is_phone =
+        |digits: &str| PHONE_DIGITS.contains(&digits.len()) && digits.bytes().all(|byte| byte.is_ascii_digit());
+    crate::mail::is_address(text) || text.strip_prefix('+').is_some_and(is_phone)
 }
 
 /// Tells whether the text is a Russian INN with its check digits: ten digits of a company, or twelve of a person.

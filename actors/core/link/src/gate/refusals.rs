@@ -9,6 +9,7 @@ use std::time::Duration;
 use chrono::Utc;
 use db::database::Database;
 use db::{QueryExt, SelectExt};
+use domain::text::shortened_line;
 use migrations::link::link_refusal::{self, Column};
 use sea_orm::sea_query::{Expr, ExprTrait, OnConflict};
 use sea_orm::{ActiveValue::Set, ColumnTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
@@ -77,7 +78,7 @@ impl RefusalLog {
         // The port differs with every attempt.
         let host = from.parse::<SocketAddr>().map_or_else(|_| from.to_owned(), |at| at.ip().to_string());
         let peer = match name {
-            Some(name) => format!("{host} as {}", shortened(name, NAME_CHARS_MAX)),
+            Some(name) => format!("{host} as {}", shortened_line(name, NAME_CHARS_MAX)),
             None => host,
         };
 
@@ -184,7 +185,7 @@ impl RefusalCounts {
         let is_new = !self.counts.contains_key(&key);
         let count = self.counts.entry(key).or_default();
         if is_new {
-            count.sentence = shortened(sentence, SENTENCE_CHARS_MAX);
+            count.sentence = shortened_line(sentence, SENTENCE_CHARS_MAX);
         }
         count.unwritten += times;
         is_new
@@ -204,8 +205,4 @@ impl RefusalCounts {
 
 fn minute_ms() -> i64 {
     Utc::now().timestamp_millis() / MINUTE_MS * MINUTE_MS
-}
-
-fn shortened(text: &str, chars_max: usize) -> String {
-    text.chars().filter(|c| !c.is_control()).take(chars_max).collect()
 }

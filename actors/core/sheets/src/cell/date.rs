@@ -1,6 +1,8 @@
 //! Dates in digits or with the name of the month.
 
-use chrono::NaiveDate;
+use chrono::{NaiveDate, NaiveDateTime};
+use domain::country::LocalFormats;
+use domain::hours::read_time;
 use domain::validation::ValidationError;
 
 use super::{folded, refused};
@@ -24,15 +26,22 @@ const MONTHS: [&str; 12] = [
 const CENTURY_PIVOT: i32 = 30;
 
 /// Whether a file writes `31/01/2026` or `01/31/2026`, by its dates that have only one reading.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum DateOrder {
     DayFirst,
     MonthFirst,
     /// The file has neither, or both.
+    #[default]
     Unknown,
 }
 
 impl DateOrder {
+    /// Returns the order in which people type dates in a country.
+    pub fn of_country(formats: Option<&LocalFormats>) -> DateOrder {
+        let is_month_first = formats.is_some_and(|formats| formats.date.starts_with("%m"));
+        if is_month_first { DateOrder::MonthFirst } else { DateOrder::DayFirst }
+    }
+
     pub(crate) fn of<'a>(cells: impl Iterator<Item = &'a str>) -> DateOrder {
         let mut orders = cells.filter_map(DateOrder::of_cell);
         match orders.next() {
@@ -91,4 +100,12 @@ pub fn date(cell: &str, order: DateOrder) -> Result<NaiveDate, ValidationError> 
         }
     };
     date.ok_or_else(|| refused("bad-date", cell))
+}
+
+/// Reads a [`date`] and a time of day after it: `2026-01-31T19:00`, `31 Jan 2026 19:00` or `1/31/2026 7:00 PM`.
+pub fn moment(cell: &str, order: DateOrder) -> Result<NaiveDateTime, ValidationError> {
+    let text = folded(cell);
+    let split_at = |at: usize| Some(date(&text[..at], order).ok()?.and_time(read_time(&text[at + 1..])?));
+    let moment = text.match_indices([' ', 't']).find_map(|(at, _)| split_at(at));
+    moment.ok_or_else(|| refused("bad-date", cell))
 }

@@ -32,6 +32,7 @@ pub(super) struct ParsedNumber {
     pub(super) mark: DecimalMark,
     /// Written like `1,234` or `1.234`: a thousand times `value` may be meant.
     pub(super) may_be_thousands: bool,
+    pub(super) has_exponent: bool,
 }
 
 pub(super) fn is_digits(text: &str) -> bool {
@@ -70,7 +71,12 @@ pub(super) fn unsigned(text: &str) -> Option<ParsedNumber> {
     let value = to_decimal(whole, fraction, exponent)?.round_dp(DECIMALS_KEPT);
     let may_be_thousands = exponent.is_none() && fraction.len() == 3 && is_first_group(whole);
     // The bound lets callers scale the value without overflow.
-    (value <= Decimal::from(i64::MAX)).then_some(ParsedNumber { value, mark, may_be_thousands })
+    (value <= Decimal::from(i64::MAX)).then_some(ParsedNumber {
+        value,
+        mark,
+        may_be_thousands,
+        has_exponent: exponent.is_some(),
+    })
 }
 
 /// Skips the separators in `whole`. Returns `None` if the number does not fit.

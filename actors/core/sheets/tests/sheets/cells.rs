@@ -151,3 +151,47 @@ fn codes_that_a_spreadsheet_damaged_are_refused() {
         ],
     );
 }
+
+#[test]
+fn a_typed_separator_of_thousands_is_never_taken_for_a_decimal_mark() {
+    use domain::money::{Money, Price};
+
+    let read = |typed: &str| cell::plain_amount(typed).parse::<Money>().map_or("refused".to_owned(), |sum| sum.to_string());
+    check(
+        |typed| Ok(read(typed)),
+        &[
+            ("28.60", "28,6"),
+            ("0.50", "0,500"),
+            ("1300.50", "1,300.50~1.300,5~1 300,50~1\u{202f}300,5"),
+            ("7.00", "7"),
+            ("refused", "1,000~-12,500~1,367~1,30.00~1.2.3~12 50~1e3"),
+        ],
+    );
+    assert!(cell::plain_amount("1,459").parse::<Price>().is_ok() && cell::plain_amount("1,250").parse::<Price>().is_err());
+}
+
+#[test]
+fn what_a_country_writes_is_read_back() {
+    let at: chrono::NaiveDateTime = "2026-04-03T19:05:00".parse().unwrap();
+    for country in domain::country::Country::all() {
+        let formats = &country.formats;
+        let written = format!("{} {}", formats.date(at.date()), formats.time(at.time()));
+        assert_eq!(cell::moment(&written, cell::DateOrder::of_country(Some(formats))), Ok(at), "{written}");
+        for currency in &country.currencies {
+            let written = formats.money(domain::money::Money::from_minor(-123_450), currency);
+            assert_eq!(cell::plain_amount(&written), "-1234.50", "{written}");
+        }
+    }
+}
+
+#[test]
+fn moments() {
+    check(
+        |text| cell::moment(text, cell::DateOrder::Unknown),
+        &[
+            ("2026-10-31 19:00:00", "2026-10-31T19:00~2026-10-31 19:00:00~31 Oct 2026 7pm~31.10.2026 19.00~Oct 31, 2026 1900"),
+            ("2026-10-31 00:30:00", "10/31/2026 12:30 a.m."),
+            ("bad-date", "2026-10-31~2026-10-31 7~2026-10-31 13pm~2026-10-31 24:00~2026-10-31 10:00+03:00"),
+        ],
+    );
+}

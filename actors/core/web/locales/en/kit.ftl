@@ -164,3 +164,4 @@ form-not-certificate = paste the whole certificate with its first and last lines
 form-type-again = Type it again: it was not kept.
 bad-key-used = This Idempotency-Key was used for another request.
 refusal-os-1106 = This was sent before, and the server is still working on it or has stopped in the middle. Check whether it was carried out before you enter it again.
+no-mail = No mail server is set up.

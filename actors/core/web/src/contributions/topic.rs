@@ -1,12 +1,12 @@
 //! What a page asks of the other features, and what they may answer.
 
 use domain::ids::{OperatorNumber, StoreId, TillId};
-use domain::item::{Item, search_form};
+use domain::item::Item;
 use domain::money::Price;
 use domain::prices::PriceEntry;
 use domain::promotion::PromotionGoods;
+use domain::search::SearchText;
 use futures_util::future::LocalBoxFuture;
-use unicode_normalization::char::decompose_canonical;
 
 use crate::components::{KeyFigure, PageLink, Panel, StatusTone};
 use crate::http_error::HttpError;
@@ -52,62 +52,6 @@ pub enum SellerTopic {
     Store(StoreId),
     Till { store: StoreId, till: TillId },
     Cashier(OperatorNumber),
-}
-
-pub struct SearchText {
-    typed: String,
-    words: Vec<String>,
-}
-
-impl SearchText {
-    pub fn new(typed: &str) -> SearchText {
-        let words = SearchText::fold(typed).split_whitespace().map(str::to_owned).collect();
-        SearchText { typed: typed.trim().to_owned(), words }
-    }
-
-    /// Returns the form in which texts are compared: in lower case, and with Latin letters without their accents.
-    /// Cyrillic letters are renumbered so that they sort by the alphabet, which makes the result unfit for showing.
-    pub fn fold(text: &str) -> String {
-        let without_accent = |letter: char| {
-            let mut base = None;
-            decompose_canonical(letter, |part| base = base.or(Some(part)));
-            base.filter(char::is_ascii_alphabetic).unwrap_or(letter)
-        };
-        let text = search_form(text);
-        if text.is_ascii() {
-            text
-        } else {
-            text.chars().map(|letter| in_alphabet_order(letter).unwrap_or_else(|| without_accent(letter))).collect()
-        }
-    }
-
-    /// The words are folded.
-    pub fn words(&self) -> &[String] {
-        &self.words
-    }
-
-    pub fn as_str(&self) -> &str {
-        &self.typed
-    }
-
-    pub fn is_empty(&self) -> bool {
-        self.words.is_empty()
-    }
-
-    /// Tells whether `text` has all the words, in any order and case.
-    pub fn matches(&self, text: &str) -> bool {
-        let text = SearchText::fold(text);
-        self.words.iter().all(|word| text.contains(word))
-    }
-}
-
-/// Unicode has the Ukrainian ґ, є, і and ї behind я. A folded text has no capitals, so their numbers are free.
-fn in_alphabet_order(letter: char) -> Option<char> {
-    const ALPHABET: &str = "абвгґдеєжзиіїйклмнопрстуфхцчшщъыьэюя";
-    if letter < 'а' {
-        return None;
-    }
-    ALPHABET.chars().zip('\u{400}'..).find(|(own, _)| *own == letter).map(|(_, renumbered)| renumbered)
 }
 
 pub struct ItemTopic {

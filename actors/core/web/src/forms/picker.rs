@@ -3,11 +3,11 @@
 //! The script asks the field's source with `find=TEXT` for offers, and with `value=A&value=B` for the names of what the
 //! field already holds. Both answers are lists of [`PickerOption`].
 
+use domain::search::SearchText;
 use messages::v1::business::StoreRecord;
 use serde::Serialize;
 
 use super::{Field, FormData, text, texts};
-use crate::contributions::SearchText;
 
 /// An answer to `find` has at most this many options of one kind.
 pub const OPTIONS_MAX: usize = 8;

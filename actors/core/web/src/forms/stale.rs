@@ -3,6 +3,7 @@
 //! A form carries the values it was opened with. If the stored values differ when it comes back, nothing is saved: the
 //! visitor is told what changed, and gets the form again with those changes merged into what they typed.
 
+use domain::text::shortened;
 use std::collections::{BTreeMap, HashMap};
 
 use super::{
@@ -152,7 +153,6 @@ fn describe(l10n: &Localizer, field: &Field, entries: &[String]) -> String {
     match field.kind {
         FieldKind::Flag => l10n.tr(if entries.is_empty() { "no" } else { "yes" }),
         _ if all.is_empty() => NOTHING.to_owned(),
-        _ if all.chars().count() > SHOWN_CHARS_MAX => all.chars().take(SHOWN_CHARS_MAX).chain(['…']).collect(),
-        _ => all,
+        _ => shortened(&all, SHOWN_CHARS_MAX),
     }
 }

@@ -68,7 +68,12 @@ fn fingerprint(request: &HttpRequest, body: &BodyStart) -> Uuid {
 }
 
 impl KeyedRequest {
-    pub(super) fn of_program(scope: &str, key: IdempotencyKey, request: &HttpRequest, body: &BodyStart) -> KeyedRequest {
+    pub(super) fn of_program(
+        scope: &str,
+        key: IdempotencyKey,
+        request: &HttpRequest,
+        body: &BodyStart,
+    ) -> KeyedRequest {
         let id = digest(scope, key.0.as_bytes());
         KeyedRequest { key: key.0, id, fingerprint: fingerprint(request, body), kept_for: KEYS_KEPT }
     }

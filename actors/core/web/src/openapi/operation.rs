@@ -7,15 +7,15 @@ use actix_web::{HttpRequest, HttpResponse};
 use schemars::{JsonSchema, SchemaGenerator};
 use serde_json::{Value, json};
 
-use crate::http_error::HttpError;
-use crate::routes::GuardedRoute;
-use crate::idempotency::{HEADER, IdempotencyKey, RepeatRule};
 use super::entries;
 use super::schemas::{MakeSchema, SchemaSet, without_null};
 use crate::body::{BufferedBody, Json};
 use crate::forms::lenient::Lenient;
+use crate::http_error::HttpError;
+use crate::idempotency::{HEADER, IdempotencyKey, RepeatRule};
 use crate::page::Page;
 use crate::report::ReportRegistry;
+use crate::routes::GuardedRoute;
 use crate::routes::api::{JsonError, JsonResponse};
 
 pub(super) const JSON: &str = "application/json";
@@ -40,12 +40,7 @@ pub struct OperationDoc<'a> {
 }
 
 /// A route without a source has no `summary`, which a test notices.
-pub(super) fn describe(
-    path: &str,
-    route: &GuardedRoute,
-    reports: &ReportRegistry,
-    schemas: &mut SchemaSet,
-) -> Value {
+pub(super) fn describe(path: &str, route: &GuardedRoute, reports: &ReportRegistry, schemas: &mut SchemaSet) -> Value {
     let path_names = path.split('/').filter_map(|part| part.strip_prefix('{')?.strip_suffix('}')).collect();
     let mut operation = OperationDoc { reports, schemas, path_names, parameters: Vec::new(), fields: json!({}) };
     operation.set_path(String::json_schema);

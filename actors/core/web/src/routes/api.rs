@@ -7,9 +7,9 @@ use actix_web::{FromRequest, Handler, HttpRequest, HttpResponse, HttpResponseBui
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use crate::idempotency::RepeatRule;
 use super::GuardedRoute;
 use crate::http_error::HttpError;
+use crate::idempotency::RepeatRule;
 use crate::openapi::operation::{DescribeOperation, OperationPart, OperationSource};
 use crate::rights::Right;
 
@@ -18,7 +18,8 @@ where
     F: Handler<Args, Output: Responder + OperationPart + 'static>,
     Args: FromRequest + OperationPart + 'static,
 {
-    GuardedRoute::new("GET", path, right, web::get().to(handler)).with_operation(summary, Signature::of::<(Args, F::Output)>())
+    GuardedRoute::new("GET", path, right, web::get().to(handler))
+        .with_operation(summary, Signature::of::<(Args, F::Output)>())
 }
 
 pub fn post<F, Args>(path: &'static str, right: Option<Right>, handler: F, summary: &'static str) -> GuardedRoute
@@ -35,7 +36,8 @@ where
     F: Handler<Args, Output: Responder + OperationPart + 'static>,
     Args: FromRequest + OperationPart + 'static,
 {
-    GuardedRoute::new("PUT", path, right, web::put().to(handler)).with_operation(summary, Signature::of::<(Args, F::Output)>())
+    GuardedRoute::new("PUT", path, right, web::put().to(handler))
+        .with_operation(summary, Signature::of::<(Args, F::Output)>())
 }
 
 pub fn delete<F, Args>(path: &'static str, right: Option<Right>, handler: F, summary: &'static str) -> GuardedRoute

@@ -2,12 +2,13 @@
 
 use actix_web::web::Query;
 use askama::Template;
+use domain::search::SearchText;
 use serde::Deserialize;
 
 use super::ShellPage;
 use crate::components::{Panel, PanelRow, icon};
 use crate::console::SEARCH;
-use crate::contributions::{Contribution, PageTopic, SEARCH_HITS_MAX, SearchText, gather};
+use crate::contributions::{Contribution, PageTopic, SEARCH_HITS_MAX, gather};
 use crate::forms::lenient::Lenient;
 use crate::http_error::{HttpError, HttpResult};
 use crate::texts::Localizer;

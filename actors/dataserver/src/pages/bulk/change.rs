@@ -1,10 +1,11 @@
 //! Says what a bulk action makes of one item.
 
 use domain::item::Item;
-use domain::money::{Price, plain_amount};
+use domain::money::Price;
 use domain::validation::ValidationError;
 use domain::{require, validation_error};
 use rust_decimal::{Decimal, RoundingStrategy};
+use sheets::cell::plain_amount;
 
 /// A larger rise was probably meant as a price.
 const RAISE_PERCENT_MAX: u32 = 1_000;

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use domain::item::search_form;
+use domain::search::SearchText;
 use domain::tender::Wallet;
 use serde::Serialize;
 
@@ -170,11 +170,8 @@ impl Root {
 
     /// Scan up to `scan_max` customers from `from` for names containing `text`. Also returns where to continue.
     pub fn named(&self, text: &str, from: u64, scan_max: usize, max: usize) -> (Vec<Customer>, Option<u64>) {
-        let text = search_form(text);
-        self.scan(from, scan_max, max, |customer| {
-            let name = search_form(&customer.name);
-            text.split(' ').all(|word| name.contains(word))
-        })
+        let text = SearchText::new(text);
+        self.scan(from, scan_max, max, |customer| text.matches(&customer.name))
     }
 
     fn scan(

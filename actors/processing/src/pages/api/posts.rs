@@ -5,16 +5,15 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use web::http_error::HttpError;
-use actix_web::HttpRequest;
 use actix_web::web::Payload;
 use db::trail::TrailAction;
 use domain::ids::OperatorNumber;
-use domain::loyalty::phone::masked;
+use domain::text::masked;
 use domain::word::word_of;
 use schemars::JsonSchema;
 use serde::Serialize;
 use uuid::Uuid;
+use web::http_error::HttpError;
 use web::idempotency::RequestKey;
 use web::page::Page;
 use web::routes::GuardedRoute;

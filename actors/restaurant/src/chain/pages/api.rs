@@ -9,7 +9,6 @@ use serde::{Deserialize, Serialize};
 use web::body::Json;
 use web::forms::FormData;
 use web::http_error::HttpError;
-use web::openapi::operation::OperationDoc;
 use web::page::Page;
 use web::rights::{SetUpRestaurant, ViewCatalogue};
 use web::routes::GuardedRoute;
@@ -22,7 +21,6 @@ use crate::chain::menus::{CHAIN_KEY, ChainMenus, MenuOverrides, StoreMenuRow, re
 use crate::chain::offer::offered_by;
 use crate::setup::MenuContent;
 use crate::setup::cells::stored_tax;
-use crate::wire::version;
 
 const MENU: &str = "/api/v1/menu";
 const STORE: &str = "/api/v1/menu/stores/{store}";
@@ -49,8 +47,7 @@ pub(super) fn routes() -> Vec<GuardedRoute> {
         get(MENU, Some(ViewCatalogue), read_menu, "Read the chain's menu.").for_stores(),
         put(MENU, change, put_menu, "Replace the chain's menu."),
         get(STORE, Some(ViewCatalogue), read_store, "Read the menu that a store serves.").for_stores(),
-        put(STORE, change, put_overrides, "Replace a store's overrides of the menu.")
-            .for_stores(),
+        put(STORE, change, put_overrides, "Replace a store's overrides of the menu.").for_stores(),
         post("/api/v1/menu/import", change, upload, "Import a menu.").documented(imports::rest::document_upload),
         post("/api/v1/menu/import/{step}", change, step, "Go on with the import of a menu.")
             .documented(imports::rest::document_step),

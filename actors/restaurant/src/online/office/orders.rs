@@ -19,7 +19,6 @@ use super::{AREA, OnlineError, OnlineOffice, OnlineRedo};
 use crate::online::order::{OnlineFailure, OnlineProgress, OnlineStatus};
 use crate::wire::version;
 
-const EVENT: &str = "online_order.changed";
 /// A restaurant has at most this many open orders, those for later days included.
 const OPEN_MAX: i64 = 500;
 /// Whoever has taken a photo of a table's code can bother the waiters with no more than this.
@@ -158,8 +157,7 @@ impl OnlineOffice {
         record: &mut OnlineRecord,
     ) -> Result<(), DbErr> {
         record.revision += 1;
-        let view = json!(record.view(&crate::localizer(Language::En)));
-        self.watcher.announce(transaction, EVENT, &record.store, view).await
+        self.events.publish(transaction, &[record.view(&crate::localizer(Language::En))]).await
     }
 }
 

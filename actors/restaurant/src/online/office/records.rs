@@ -7,6 +7,7 @@ use db::filter::SqlFilter;
 use db::{Executor, QueryExt, RawSql};
 use domain::money::Money;
 use messages::codec::to_body;
+use program::events::{Event, EventKind};
 use schemars::JsonSchema;
 use sea_orm::DbErr;
 use serde::de::DeserializeOwned;
@@ -102,6 +103,14 @@ impl OnlineLineView {
 /// Runs a query whose one column has encoded records.
 pub(super) async fn fetch_bodies<T: DeserializeOwned>(db: &dyn Executor, select: RawSql) -> Result<Vec<T>, DbErr> {
     select.fetch_column::<Vec<u8>>(db).await?.iter().map(|body| decode(body)).collect()
+}
+
+impl Event for OnlineOrderView {
+    const KIND: EventKind = EventKind::OnlineOrderChanged;
+
+    fn store(&self) -> Option<&str> {
+        Some(&self.store)
+    }
 }
 
 impl OnlineRecord {

@@ -9,6 +9,7 @@ use db::{Executor, QueryExt};
 use domain::validation::ValidationError;
 use domain::{require, validation_error};
 use messages::codec::to_body;
+use program::events::{Event, EventKind};
 use program::size_limit::fitting;
 use schemars::JsonSchema;
 use sea_orm::{DatabaseTransaction, DbErr};
@@ -26,7 +27,6 @@ use crate::online::reservation::{
 use crate::wire::version;
 
 const LOG_AREA: &str = "reservations";
-const EVENT: &str = "reservation.changed";
 const MINUTES_MAX: u32 = 12 * 60;
 const DAYS_AHEAD_MAX: i64 = 365;
 const TABLES_MAX: usize = 50;
@@ -178,6 +178,14 @@ impl ReservationRecord {
     }
 }
 
+impl Event for TableReservation {
+    const KIND: EventKind = EventKind::ReservationChanged;
+
+    fn store(&self) -> Option<&str> {
+        Some(&self.store)
+    }
+}
+
 impl OnlineOffice {
     /// A repeat gets the reservation as it stands now.
     pub(crate) async fn reserve(
@@ -277,7 +285,7 @@ impl OnlineOffice {
             logged.fields.insert("contact".to_owned(), json!([db::changes::HIDDEN, db::changes::HIDDEN]));
         }
         db::changes::write(&transaction, who, self.clock.now_ms(), vec![logged.redone_by(redo)]).await?;
-        self.watcher.announce(&transaction, EVENT, &after.store, json!(after)).await?;
+        self.events.publish(&transaction, std::slice::from_ref(after)).await?;
         transaction.commit().await?;
         Ok(record.reservation)
     }

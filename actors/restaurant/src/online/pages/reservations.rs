@@ -2,9 +2,10 @@
 
 use actix_web::HttpResponse;
 use actix_web::web::Query;
-use chrono::{DurationRound, NaiveDate, NaiveDateTime, TimeDelta};
+use chrono::{DurationRound, NaiveDate, TimeDelta};
 use serde::Deserialize;
 use serde_json::{Value, json};
+use sheets::cell::DateOrder;
 use uuid::Uuid;
 use web::address::with_query;
 use web::body::FormBody;
@@ -96,7 +97,7 @@ fn read_form(
     sent: &FormData,
 ) -> Result<TableReservationRequest, HttpError> {
     let mut values = forms::read(l10n, fields, sent)?;
-    let wall = NaiveDateTime::parse_from_str(text(sent, "start"), MOMENT_FORMAT);
+    let wall = sheets::cell::moment(text(sent, "start"), DateOrder::Unknown);
     let wall = wall.map_err(|_| HttpError::about_field("start", &l10n.tr("bad-reservation-time")))?;
     let start =
         front.clock.instant_of(wall).map_err(|skipped| OnlineError::from(skipped.for_field("start")).refusal(l10n))?;
@@ -137,7 +138,7 @@ async fn render_day(
 ) -> HttpResult {
     let front = &shown.front;
     let l10n = &page.l10n;
-    let refused_start = NaiveDateTime::parse_from_str(text(&flash.form_data, "start"), MOMENT_FORMAT).ok();
+    let refused_start = sheets::cell::moment(text(&flash.form_data, "start"), DateOrder::Unknown).ok();
     let day = refused_start.map(|start| start.date()).or(query.day).unwrap_or(front.clock.now().date_naive());
     let parties = page.reservations_on(front, day).await.map_err(HttpError::internal)?;
     flash.done = parties.iter().find(|party| Some(party.id) == query.id).map(|party| {

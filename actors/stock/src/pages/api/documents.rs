@@ -1,7 +1,5 @@
 //! Lists, reads, makes, posts and reverses stock documents for programs.
 
-use web::idempotency::RequestKey;
-use actix_web::HttpRequest;
 use actix_web::web::{Path, Query};
 use chrono::NaiveDate;
 use domain::money::Money;
@@ -11,11 +9,11 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use web::body::BufferedBody;
 use web::forms::lenient::Lenient;
+use web::idempotency::RequestKey;
 use web::page::Page;
 use web::page_layout::ROWS_SHOWN;
 use web::routes::api::JsonResponse;
 
-use super::;
 use crate::documents::items;
 use crate::documents::queries::{self, StockDocumentSummary};
 use crate::pages::context::{StockContext, ViewQuery};

@@ -1,7 +1,5 @@
 //! Suppliers, their prices and their accounts for programs.
 
-use web::idempotency::RequestKey;
-use actix_web::HttpRequest;
 use actix_web::web::{Path, Query};
 use chrono::NaiveDate;
 use domain::money::Money;
@@ -9,10 +7,11 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use web::body::BufferedBody;
 use web::forms::lenient::Lenient;
+use web::idempotency::RequestKey;
 use web::page::Page;
 use web::routes::api::{EmptyObject, JsonResponse};
 
-use super::{SUPPLIERS};
+use super::SUPPLIERS;
 use crate::debts::reading::{self, DebtEntry};
 use crate::offers::{self, OfferTerms};
 use crate::pages::context::{StockContext, ViewQuery, parse_day};

@@ -1,10 +1,11 @@
 //! Finds suppliers by name, and documents by their number or that of the supplier's invoice.
 
 use db::filter::SqlFilter;
+use domain::search::SearchText;
 use sea_orm::DbErr;
 use web::address::with_query;
 use web::components::{Panel, PanelRow, dotted};
-use web::contributions::{Contribution, SEARCH_HITS_MAX, SearchText};
+use web::contributions::{Contribution, SEARCH_HITS_MAX};
 
 use super::PanelPage;
 use crate::documents::queries;

@@ -16,7 +16,7 @@ use web::page_layout::ROWS_SHOWN;
 use super::{LineRow, StockDraftForm, moment_text};
 use crate::catalogue::{self, ItemFinder, ItemMatch};
 use crate::documents::items::NamedGoods;
-use crate::pages::context::{StockContext, parse_day, parse_optional, parse_quantity};
+use crate::pages::context::{StockContext, parse_day, parse_quantity};
 use crate::pages::listing::from_word;
 use crate::rules::document::{check_line, exact_sum};
 use crate::{StockError, scans};
@@ -70,8 +70,8 @@ impl<'a> TypedLineReader<'a> {
         Ok(goods.convert(DocumentLine {
             damaged: read_quantity("damaged", damaged)?.unwrap_or_default(),
             expected: read_quantity("expected", expected)?,
-            price: parse_optional("price", price, |text| cell::price(text, self.decimals))?,
-            vat: parse_optional("vat_rate", vat_rate, cell::vat)?,
+            price: cell::optional("price", price, |text| cell::price(text, self.decimals))?,
+            vat: cell::optional("vat_rate", vat_rate, cell::vat)?,
             expires: parse_day("expires", expires)?,
             ..DocumentLine::new(name, quantity)
         })?)
@@ -152,14 +152,14 @@ fn read_invoice(
     form: &StockDraftForm,
     draft: &mut StockDocument,
 ) -> Result<(), ValidationError> {
-    let money = |field, text| parse_optional(field, text, |text| cell::money(text, context.decimals()));
+    let money = |field, text| cell::optional(field, text, |text| cell::money(text, context.decimals()));
     draft.invoice_day = parse_day("invoice_day", &form.invoice_day)?;
     draft.pay_by = parse_day("pay_by", &form.pay_by)?;
     if !context.sees_costs() {
         return Ok(());
     }
     draft.invoice_total = money("invoice_total", &form.invoice_total)?;
-    let vat = parse_optional("charge_vat", &form.charge_vat, cell::vat)?;
+    let vat = cell::optional("charge_vat", &form.charge_vat, cell::vat)?;
     let spread = from_word(&form.spread).unwrap_or_default();
     draft.charge = money("charge", &form.charge)?.map(|amount| LandedCharge { amount, vat, spread });
     Ok(())
@@ -251,7 +251,7 @@ pub(in crate::pages) async fn set_matrix(
 ) -> Result<StockDocument, StockError> {
     check_count("lines", form.lines.len(), VARIANTS_MAX)?;
     draft.version = form.version()?;
-    let price = parse_optional("matrix_price", &form.matrix_price, |text| cell::price(text, context.decimals()))?;
+    let price = cell::optional("matrix_price", &form.matrix_price, |text| cell::price(text, context.decimals()))?;
     let price = price.filter(|_| context.sees_costs());
     let items = catalogue::items(context.db(), form.lines.iter().map(|row| row.item.as_str()).collect()).await?;
     let is_count = draft.kind == StockDocumentKind::Count;

@@ -1,7 +1,7 @@
 //! The list of a store's places. Each has one spelling, so that "Back room" and "back room" share their stock.
 
-use domain::item::search_form;
 use domain::require;
+use domain::text::name_form;
 use domain::validation::{ValidationError, check_count, check_text};
 use domain::validation_error;
 use serde::{Deserialize, Serialize};
@@ -30,13 +30,13 @@ impl StorePlaces {
     /// Returns the places that are offered, in alphabetical order.
     pub(crate) fn names(&self) -> Vec<&str> {
         let mut names = Vec::from_iter(self.0.iter().filter(|place| !place.is_removed).map(|place| &*place.name));
-        names.sort_by_cached_key(|name| search_form(name));
+        names.sort_by_cached_key(|name| name_form(name));
         names
     }
 
     fn position(&self, name: &str) -> Option<usize> {
-        let wanted = search_form(name);
-        self.0.iter().position(|place| search_form(&place.name) == wanted)
+        let wanted = name_form(name);
+        self.0.iter().position(|place| name_form(&place.name) == wanted)
     }
 
     fn offered(&self, name: &str) -> Result<usize, ValidationError> {
@@ -46,8 +46,8 @@ impl StorePlaces {
 
     /// Finds a place by its name or a former one. An unknown name becomes a new place.
     fn find_or_add(&mut self, name: &str) -> &mut StorePlace {
-        let wanted = search_form(name);
-        let was_called_so = |place: &StorePlace| place.former_names.iter().any(|former| search_form(former) == wanted);
+        let wanted = name_form(name);
+        let was_called_so = |place: &StorePlace| place.former_names.iter().any(|former| name_form(former) == wanted);
         let known = self.position(name).or_else(|| self.0.iter().rposition(was_called_so));
         let index = known.unwrap_or(self.0.len());
         if known.is_none() {
@@ -98,9 +98,9 @@ impl StorePlaces {
         }
 
         // The old name must lead to this place alone.
-        let old = search_form(old);
+        let old = name_form(old);
         for place in &mut self.0 {
-            place.former_names.retain(|former| search_form(former) != old);
+            place.former_names.retain(|former| name_form(former) != old);
         }
         let place = &mut self.0[index];
         let former = std::mem::replace(&mut place.name, name.to_owned());

@@ -9,7 +9,6 @@ use uuid::Uuid;
 use web::body::Json;
 use web::http_error::HttpError;
 use web::idempotency::RequestKey;
-use web::openapi::operation::OperationDoc;
 use web::routes::GuardedRoute;
 use web::routes::api::{EmptyObject, JsonResponse, JsonResult, get, post, put};
 
@@ -105,10 +104,7 @@ async fn read_programme(page: BookerPage) -> JsonResult<ChainProgramme> {
     Ok(JsonResponse::ok(&page.programme().await.map_err(HttpError::internal)?))
 }
 
-async fn put_programme(
-    page: BookerPage,
-    Json(programme): Json<ChainProgramme>,
-) -> JsonResult<ChainProgramme> {
+async fn put_programme(page: BookerPage, Json(programme): Json<ChainProgramme>) -> JsonResult<ChainProgramme> {
     let tax = program::taxes::read_tax_rules(&page.database.reader, None).await.map_err(HttpError::internal)?;
     let replace = |_| {
         for id in programme.shows.iter().filter_map(|show| show.tax_class.as_ref()) {
@@ -148,7 +144,9 @@ async fn put_membership(
     Json(membership): Json<VenueMembership>,
 ) -> JsonResult<EmptyObject> {
     file_of(&page, &path.store).await?;
-    page.set_membership(&page.principal.name, &path.store, membership).await.map_err(|error| error.refusal(&page.l10n))?;
+    page.set_membership(&page.principal.name, &path.store, membership)
+        .await
+        .map_err(|error| error.refusal(&page.l10n))?;
     Ok(JsonResponse::ok(&EmptyObject {}))
 }
 

@@ -75,7 +75,9 @@ async fn save(planner: &VenuePlanner, sent: &FormData) -> Result<(), HttpError> 
         PARTS.into_iter().find(|part| <&str>::from(part) == typed).ok_or_else(unknown)?
     };
     let membership = VenueMembership { follows, replaces: texts(sent, "replaces").map(str::to_owned).collect() };
-    page.set_membership(&page.principal.name, &planner.store, membership).await.map_err(|error| error.refusal(&page.l10n))
+    page.set_membership(&page.principal.name, &planner.store, membership)
+        .await
+        .map_err(|error| error.refusal(&page.l10n))
 }
 
 pub(super) async fn act(planner: VenuePlanner, FormBody(sent): FormBody<FormData>) -> HttpResult {

@@ -1,6 +1,5 @@
 //! Online orders and their refunds in the REST API.
 
-use actix_web::HttpRequest;
 use actix_web::web::{Path, Query};
 use chrono::NaiveDateTime;
 use domain::money::Money;

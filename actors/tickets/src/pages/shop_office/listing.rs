@@ -2,8 +2,8 @@
 
 use chrono::{Datelike, NaiveDate, NaiveDateTime};
 use db::filter::SqlFilter;
-use domain::item::search_form;
 use domain::money::Money;
+use domain::search::SearchText;
 use domain::word::word_of;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -17,8 +17,6 @@ use crate::shop::billing::PurchaseBill;
 use crate::shop::purchase::{Purchase, PurchaseRefund, PurchaseStatus, PurchasedTicket};
 use crate::shop::rows;
 
-const WORDS_MAX: usize = 8;
-const SEARCH_CHARS_MAX: usize = 300;
 /// Each is a value of the filter `only`, with its condition.
 pub(super) const SUBSETS: [(&str, &str); 3] = [
     ("paid", "status = 'issued' OR payment IS NOT NULL"),
@@ -162,15 +160,15 @@ pub(super) struct PurchaseList {
 }
 
 fn add_search(filter: &mut SqlFilter, typed: &str) {
-    let typed: String = typed.trim().chars().take(SEARCH_CHARS_MAX).collect();
+    let search = SearchText::new(typed);
+    let typed = search.as_str();
     if let Ok(number) = typed.trim_start_matches(['#', '№', ' ']).parse::<i64>() {
         // The index of numbers begins with the store.
         return filter.and("store IN (SELECT store FROM ticket_shop) AND number = ?", number);
     }
-    let folded = search_form(&typed);
-    let words = Vec::from_iter(folded.split_whitespace().take(WORDS_MAX).map(|word| filter.has_folded("search", word)));
-    if !words.is_empty() {
-        filter.and(&format!("payment = ? OR ({})", words.join(" AND ")), typed);
+    if !search.is_empty() {
+        let has_words = filter.has_words("search", &search);
+        filter.and(&format!("payment = ? OR ({has_words})"), typed);
     }
 }
 

@@ -7,6 +7,7 @@ use actix_web::web::{Data, Payload, Query};
 use actix_web::{HttpRequest, HttpResponse};
 use askama::Template;
 use data_encoding::BASE64;
+use domain::text::shortened;
 use domain::validation_error;
 use serde::Deserialize;
 use serde_json::json;
@@ -85,13 +86,6 @@ async fn own_subject(page: &ShopOfficePage, key: &str) -> Result<PosterSubject, 
     Ok(subject)
 }
 
-fn shortened(description: &str) -> String {
-    match description.char_indices().nth(LISTED_CHARS_MAX) {
-        Some((end, _)) => format!("{}…", &description[..end]),
-        None => description.to_owned(),
-    }
-}
-
 pub(super) async fn list(page: ManagerPage) -> HttpResult {
     let page = page.erase_right();
     let l10n = &page.l10n;
@@ -110,7 +104,7 @@ pub(super) async fn list(page: ManagerPage) -> HttpResult {
             store => directory.store_name(store).to_owned(),
         })
         .text(l10n.tr("office-field-description"), |(_, poster)| {
-            Cell::text(shortened(&poster.description)).tone("wide")
+            Cell::text(shortened(&poster.description, LISTED_CHARS_MAX)).tone("wide")
         })
         .or(l10n.tr("office-no-shows"));
     render(&page, POSTERS, PageLayout { sections: vec![Section::of(table)], ..PageLayout::default() })

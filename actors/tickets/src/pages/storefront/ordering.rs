@@ -135,7 +135,7 @@ impl ShopWindow {
     async fn hold_and_bill(&self, id: Uuid, wish: SeatWish, order: &SentOrder<'_>) -> Result<Purchase, ShopError> {
         let ShopVisit { shop, store, front, network_address, .. } = &self.visit;
         // A slip of the finger must not cost the seats that are held.
-        if !shop.mailer.is_address(order.email) {
+        if !domain::mail::is_address(order.email) {
             return Err(ShopRefusal::BadAddress.into());
         }
         self.give_up_unpaid(id).await?;

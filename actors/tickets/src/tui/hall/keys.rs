@@ -1,8 +1,8 @@
 //! The keys that work in a hall, and seats that are typed by name.
 
+use domain::search::fold;
 use tui::key::KeyCode;
 use tui::navigation::moved;
-use web::contributions::SearchText;
 
 use super::{HallCursor, HallView};
 use crate::plan::SeatNo;
@@ -13,13 +13,13 @@ use crate::tui::seat_grid::SeatCell;
 impl HallView {
     /// Returns the seats that "C-12", "c12" or "balcony C-12" can mean.
     pub(in crate::tui) fn seats_named(&self, typed: &str) -> Vec<SeatNo> {
-        let typed = SearchText::fold(typed.trim());
+        let typed = fold(typed.trim());
         let is_meant = |number: &SeatNo| {
             let seat = &self.plan.seats[*number as usize];
             ["-", " ", ""].into_iter().any(|between| {
-                let label = SearchText::fold(&format!("{}{between}{}", seat.row, seat.number));
+                let label = fold(&format!("{}{between}{}", seat.row, seat.number));
                 let Some(before) = typed.strip_suffix(&label) else { return false };
-                let section = SearchText::fold(self.plan.section_of(seat));
+                let section = fold(self.plan.section_of(seat));
                 before.is_empty() || (before.ends_with(' ') && section.starts_with(before.trim_end()))
             })
         };

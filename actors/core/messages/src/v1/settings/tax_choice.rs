@@ -1,7 +1,7 @@
 //! The tax of things that are not in the catalogue, such as tickets and a service charge, as a person types it.
 
-use domain::item::search_form;
 use domain::tax::{TaxClass, TaxClassId};
+use domain::text::name_form;
 use domain::vat::VatRate;
 
 use super::TaxRules;
@@ -23,8 +23,8 @@ impl TaxRules {
     /// Reads the name of a class, or a rate, which means the first class that has it. Nothing means the first class.
     /// `None` if the text is neither.
     pub fn choose(&self, typed: &str) -> Option<TaxChoice> {
-        let wanted = search_form(typed);
-        if let Some(class) = self.classes.iter().find(|class| wanted.is_empty() || search_form(&class.name) == wanted) {
+        let wanted = name_form(typed);
+        if let Some(class) = self.classes.iter().find(|class| wanted.is_empty() || name_form(&class.name) == wanted) {
             return Some(TaxChoice::of_class(class));
         }
 

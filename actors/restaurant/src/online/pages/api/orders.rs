@@ -1,6 +1,5 @@
 //! Programs price, place, follow and cancel online orders here.
 
-use web::idempotency::RequestKey;
 use actix_web::web::{Path, Query};
 use domain::money::Money;
 use schemars::JsonSchema;
@@ -8,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use web::body::Json;
 use web::http_error::HttpError;
+use web::idempotency::RequestKey;
 use web::page::Page;
 use web::routes::api::{JsonResponse, JsonResult};
 

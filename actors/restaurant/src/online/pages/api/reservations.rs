@@ -1,12 +1,12 @@
 //! Programs find free tables, and make and change reservations here.
 
-use web::idempotency::RequestKey;
 use actix_web::web::{Path, Query};
 use chrono::{DateTime, FixedOffset, NaiveDate};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use web::body::Json;
 use web::http_error::HttpError;
+use web::idempotency::RequestKey;
 use web::page::Page;
 use web::routes::api::{JsonResponse, JsonResult};
 

@@ -1,0 +1,108 @@
+//! What a node tells webhooks. A feature publishes a typed [`Event`] within the transaction of its change.
+
+mod datasets;
+
+use std::sync::Arc;
+
+use db::Executor;
+use futures_util::future::BoxFuture;
+use sea_orm::{DatabaseTransaction, DbErr};
+use serde::Serialize;
+use strum::{IntoStaticStr, VariantArray};
+
+pub use self::datasets::{ChangedRows, DatasetEvent, follow_dataset};
+
+/// A webhook chooses among these. Their names are public, and never change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantArray)]
+pub enum EventKind {
+    #[strum(serialize = "alarm.raised")]
+    AlarmRaised,
+    #[strum(serialize = "alarm.cleared")]
+    AlarmCleared,
+    #[strum(serialize = "receipt.closed")]
+    ReceiptClosed,
+    #[strum(serialize = "shift.closed")]
+    ShiftClosed,
+    #[strum(serialize = "items.changed")]
+    ItemsChanged,
+    #[strum(serialize = "prices.changed")]
+    PricesChanged,
+    #[strum(serialize = "stock.changed")]
+    StockChanged,
+    #[strum(serialize = "order.changed")]
+    OrderChanged,
+    #[strum(serialize = "menu.changed")]
+    MenuChanged,
+    #[strum(serialize = "online_order.changed")]
+    OnlineOrderChanged,
+    #[strum(serialize = "reservation.changed")]
+    ReservationChanged,
+    #[strum(serialize = "ticket_order.changed")]
+    TicketOrderChanged,
+}
+
+impl EventKind {
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+
+    pub fn names() -> Vec<&'static str> {
+        EventKind::VARIANTS.iter().copied().map(EventKind::name).collect()
+    }
+}
+
+/// Its JSON is the `data` of a webhook's call.
+pub trait Event: Serialize + Sync {
+    const KIND: EventKind;
+
+    /// An event without a store concerns all of them, so a webhook that is bound to stores gets it too.
+    fn store(&self) -> Option<&str>;
+}
+
+pub struct EncodedEvent {
+    pub store: Option<String>,
+    pub data: serde_json::Value,
+}
+
+/// The queue behind [`EventPublisher`].
+pub trait EventQueue: Send + Sync {
+    fn is_wanted<'a>(&'a self, db: &'a dyn Executor, kind: EventKind) -> BoxFuture<'a, Result<bool, DbErr>>;
+
+    fn queue<'a>(
+        &'a self,
+        transaction: &'a DatabaseTransaction,
+        kind: EventKind,
+        events: Vec<EncodedEvent>,
+    ) -> BoxFuture<'a, Result<(), DbErr>>;
+}
+
+/// The default one drops every event, as a store server does.
+#[derive(Clone, Default)]
+pub struct EventPublisher(Option<Arc<dyn EventQueue>>);
+
+impl EventPublisher {
+    pub fn new(queue: Arc<dyn EventQueue>) -> EventPublisher {
+        EventPublisher(Some(queue))
+    }
+
+    /// Tells whether any webhook could ever hear from this publisher.
+    pub fn has_queue(&self) -> bool {
+        self.0.is_some()
+    }
+
+    /// The events are sent if `transaction` is committed. They are encoded only if a webhook wants their kind.
+    pub async fn publish<E: Event>(&self, transaction: &DatabaseTransaction, events: &[E]) -> Result<(), DbErr> {
+        if events.is_empty() {
+            return Ok(());
+        }
+        let Some(queue) = self.queue_for(transaction, E::KIND).await? else { return Ok(()) };
+        let encode =
+            |event: &E| EncodedEvent { store: event.store().map(str::to_owned), data: serde_json::json!(event) };
+        queue.queue(transaction, E::KIND, events.iter().map(encode).collect()).await
+    }
+
+    async fn queue_for(&self, db: &dyn Executor, kind: EventKind) -> Result<Option<&dyn EventQueue>, DbErr> {
+        let Some(queue) = self.0.as_deref() else { return Ok(None) };
+        Ok(queue.is_wanted(db, kind).await?.then_some(queue))
+    }
+}

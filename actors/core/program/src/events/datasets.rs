@@ -1,0 +1,73 @@
+//! Events about the rows of a dataset. They follow its versions, so they miss no writer: pages, imports, partners'
+//! files, commands that ran while the node was stopped, and restores.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use db::database::Database;
+use db::node_settings;
+use link::datasets::{self, encoded};
+use runtime::periodic_task::PeriodicTask;
+use runtime::spec::ChildSpec;
+use sea_orm::DbErr;
+
+use super::{Event, EventPublisher};
+use crate::feature::NodeContext;
+
+/// This setting has the last version that was told of each dataset.
+const CURSORS: &str = "announced_versions";
+const ROWS_PER_EVENT: u64 = 1_000;
+/// Changes that follow each other this quickly come as one event.
+const GATHER_FOR: Duration = Duration::from_millis(500);
+/// A process that has missed the bell catches up after this long.
+const POLL_INTERVAL: Duration = Duration::from_secs(60);
+
+/// Holds the keys of at most 1,000 rows.
+pub struct ChangedRows {
+    pub changed: Vec<String>,
+    pub removed: Vec<String>,
+}
+
+pub trait DatasetEvent: Event + From<ChangedRows> + 'static {
+    const DATASET: &'static str;
+}
+
+/// Returns the task that publishes these events. Any number of processes may run it.
+pub fn follow_dataset<E: DatasetEvent>(context: &NodeContext, path: &str) -> ChildSpec<PeriodicTask> {
+    let database = context.database.clone();
+    let events = context.events.clone();
+    let changed = context.datasets_changed.clone();
+    PeriodicTask::spec(path, GATHER_FOR, GATHER_FOR, async move || {
+        let mut listener = changed.listen();
+        while publish_next::<E>(&database, &events).await? {}
+        tokio::time::timeout(POLL_INTERVAL, listener.notified()).await.ok();
+        Ok::<_, DbErr>(())
+    })
+}
+
+/// Returns false if there was nothing to tell.
+async fn publish_next<E: DatasetEvent>(database: &Database, events: &EventPublisher) -> Result<bool, DbErr> {
+    let known: BTreeMap<String, u64> = node_settings::read(&database.reader, CURSORS).await?;
+    let head = datasets::version(&database.reader, E::DATASET).await?;
+    if known.get(E::DATASET).copied().unwrap_or(0) >= head {
+        return Ok(false);
+    }
+
+    let transaction = database.begin().await?;
+    let mut cursors = node_settings::read_for_update::<u64>(&transaction, CURSORS).await?;
+    let cursor = cursors.entry(E::DATASET.to_owned()).or_default();
+    let mut rows = Vec::new();
+    if events.queue_for(&transaction, E::KIND).await?.is_some() {
+        rows = encoded::changes(&transaction, E::DATASET, *cursor, ROWS_PER_EVENT).await?;
+    }
+    *cursor = rows.last().map_or(head.max(*cursor), |row| row.version);
+
+    if !rows.is_empty() {
+        let keys = |deleted| rows.iter().filter(|row| row.deleted == deleted).map(|row| row.key.clone()).collect();
+        let event = E::from(ChangedRows { changed: keys(false), removed: keys(true) });
+        events.publish(&transaction, &[event]).await?;
+    }
+    node_settings::write(&transaction, CURSORS, &cursors).await?;
+    transaction.commit().await?;
+    Ok(true)
+}

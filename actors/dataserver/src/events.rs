@@ -1,0 +1,30 @@
+//! What webhooks hear of the catalogue.
+
+use messages::v1::catalogue::ITEMS;
+use program::events::{ChangedRows, DatasetEvent, Event, EventKind};
+use serde::Serialize;
+
+/// Holds codes of items.
+#[derive(Serialize)]
+pub(crate) struct ItemsChanged {
+    changed: Vec<String>,
+    removed: Vec<String>,
+}
+
+impl From<ChangedRows> for ItemsChanged {
+    fn from(ChangedRows { changed, removed }: ChangedRows) -> ItemsChanged {
+        ItemsChanged { changed, removed }
+    }
+}
+
+impl Event for ItemsChanged {
+    const KIND: EventKind = EventKind::ItemsChanged;
+
+    fn store(&self) -> Option<&str> {
+        None
+    }
+}
+
+impl DatasetEvent for ItemsChanged {
+    const DATASET: &'static str = ITEMS;
+}

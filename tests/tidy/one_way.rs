@@ -1,0 +1,85 @@
+//! What several features need exists once, in the core.
+
+use tidy::source::{self, Line, Source};
+
+use crate::{has_word, lines, none};
+
+/// Finds the lines of product code outside `homes` for which `is_second_way` holds.
+fn outside(homes: &[&str], is_second_way: impl Fn(&Line) -> bool, rule: &str) -> Vec<String> {
+    let is_elsewhere = |source: &Source| !homes.iter().any(|home| source.path.starts_with(home));
+    lines(is_elsewhere, |line| !line.is_test && is_second_way(line), rule)
+}
+
+#[test]
+fn only_the_kit_reads_idempotency_keys() {
+    // The others send keys to outside services.
+    let homes = ["actors/core/web/", "devices/", "actors/exchange/src/http.rs", "actors/exchange/src/formats/"];
+    let names_header = |line: &Line| {
+        line.text.to_lowercase().contains("\"idempotency-key\"") || line.code.contains("idempotency::HEADER")
+    };
+    none(outside(&homes, names_header, "reads the key itself; take a `web::idempotency::RequestKey`"));
+}
+
+#[test]
+fn every_form_that_posts_has_an_id() {
+    // Nobody has signed in at these, or they name what they make by an id of their own.
+    const WITHOUT_ID: &[&str] = &[
+        "actors/business/templates/setup_claim.html",
+        "actors/business/templates/setup_restore.html",
+        "actors/cashier/templates/",
+        "actors/core/imports/templates/",
+        "actors/core/web/templates/",
+        "actors/restaurant/templates/dish.html",
+        "actors/restaurant/templates/guest/",
+        "actors/restaurant/templates/phone.html",
+        "actors/tickets/templates/book/",
+        "actors/tickets/templates/waiting/",
+    ];
+    let mut findings = Vec::new();
+    for file in source::files().iter().filter(|file| file.extension().is_some_and(|end| end == "html")) {
+        let path = source::relative(file);
+        let text = std::fs::read_to_string(file).expect("UTF-8");
+        let lacks_id = text.matches("method=\"post\"").count() > text.matches("form_id_input()").count();
+        if lacks_id && !WITHOUT_ID.iter().any(|start| path.starts_with(start)) {
+            findings.push(format!("{path}: begin each form that posts with `web::idempotency::form_id_input()`"));
+        }
+    }
+    none(findings);
+}
+
+#[test]
+fn searches_have_one_matcher() {
+    let compares_itself = |line: &Line| {
+        let ways = ["to_lowercase().contains(&", "to_lowercase().starts_with(&"];
+        let folds = line.code.contains("name_form(") && line.code.contains(").contains(&");
+        folds || ways.iter().any(|way| line.code.contains(way))
+    };
+    none(outside(&[], compares_itself, "searches by its own rule; use `domain::search::SearchText`"));
+}
+
+#[test]
+fn typed_dates_and_times_have_one_reader() {
+    // These read the fixed formats of files, devices and scripts.
+    let homes = [
+        "actors/backups/src/unpacked.rs",
+        "actors/core/domain/src/fiscal_code.rs",
+        "actors/exchange/src/values.rs",
+        "actors/restaurant/src/reports/receiving.rs",
+        "devices/",
+        "store-node/demo/src/replay/",
+    ];
+    let rule = "parses a date or a time itself; use `sheets::cell::date`, `moment` or `domain::hours::read_time`";
+    none(outside(&homes, |line| has_word(&line.code, "parse_from_str"), rule));
+}
+
+#[test]
+fn mail_and_webhooks_have_one_queue() {
+    let is_port = |line: &Line| {
+        let name = line.code.split_once("trait ").map_or("", |(_, name)| name);
+        ["Mail", "Watcher", "Webhook"].iter().any(|word| name.contains(word))
+    };
+    let rule = "declares a port of its own; use `program::events` or `program::mail`";
+    none(outside(&["actors/core/program/"], is_port, rule));
+    let homes = ["actors/core/link/", "actors/backoffice/src/ledger.rs"];
+    none(outside(&homes, |line| line.code.contains("impl Apply for"), "wraps the ledger; add a `DocumentHook`"));
+}
