@@ -87,7 +87,8 @@ async fn assert_rule_is_declared(admin: &Visitor) {
     let document = admin.json("/api/openapi.json").await;
     for (path, methods) in document["paths"].as_object().unwrap() {
         for (method, operation) in methods.as_object().unwrap().iter().filter(|(method, _)| *method != "get") {
-            let takes_key = operation["parameters"].as_array().unwrap().iter().any(|it| it["name"] == "Idempotency-Key");
+            let takes_key =
+                operation["parameters"].as_array().unwrap().iter().any(|it| it["name"] == "Idempotency-Key");
             assert_ne!(takes_key, operation["x-repeatable"] == true, "{method} {path}");
             // Keys belong to a sender, and an open route knows none.
             assert!(!takes_key || operation["x-right"].is_string(), "{method} {path} is open, and takes a key");
@@ -123,7 +124,8 @@ fn a_request_is_carried_out_once_at_the_same_moment_and_across_a_restart() {
         let admin = shop.visitor("admin").await;
         let mut answers = Vec::new();
         for call in calls() {
-            let (first, second) = join(call.send(&admin, call.path, &call.body), call.send(&admin, call.path, &call.body)).await;
+            let (first, second) =
+                join(call.send(&admin, call.path, &call.body), call.send(&admin, call.path, &call.body)).await;
             assert_eq!((first.status, &first), (200, &second), "{}", call.path);
             assert_eq!(call.count(&admin).await, 1, "{}", call.path);
             answers.push(first);

@@ -128,7 +128,8 @@ fn a_waiter_finds_dishes() {
         };
         let cafe = Cafe::open(Plan::of(1, names().map(dish).collect())).await;
         let menu = cafe.view(1).menu.clone();
-        assert_finds("the menu", async |typed| menu.search(typed).iter().map(|dish| dish.name.as_str()).collect()).await;
+        assert_finds("the menu", async |typed| menu.search(typed).iter().map(|dish| dish.name.as_str()).collect())
+            .await;
         cafe.close().await;
     });
 }

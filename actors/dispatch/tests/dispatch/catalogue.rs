@@ -16,7 +16,8 @@ fn a_webhook_hears_of_changed_and_removed_items_and_of_published_prices() {
         let hook = [("name", "site"), ("url", &url), ("events", "items.changed"), ("events", "prices.changed")];
         owner.submit("/deliveries/channel?kind=webhook", &hook).await;
         let hears = async |kind: &str, field: &str, code: &str| {
-            let names_it = |event: &Value| event["data"][field].as_array().is_some_and(|codes| codes.contains(&code.into()));
+            let names_it =
+                |event: &Value| event["data"][field].as_array().is_some_and(|codes| codes.contains(&code.into()));
             let is_told = |event: Value| event["type"] == kind && names_it(&event);
             until(code, async || receiver.calls().into_iter().any(|call| is_told(call.event)).then_some(())).await;
         };

@@ -1,8 +1,8 @@
 //! Mail and webhooks from a real head office.
 
 mod batches;
+mod catalogue;
 mod failures;
 mod pages;
 mod partitions;
 mod sending;
-mod catalogue;

@@ -156,7 +156,8 @@ fn codes_that_a_spreadsheet_damaged_are_refused() {
 fn a_typed_separator_of_thousands_is_never_taken_for_a_decimal_mark() {
     use domain::money::{Money, Price};
 
-    let read = |typed: &str| cell::plain_amount(typed).parse::<Money>().map_or("refused".to_owned(), |sum| sum.to_string());
+    let read =
+        |typed: &str| cell::plain_amount(typed).parse::<Money>().map_or("refused".to_owned(), |sum| sum.to_string());
     check(
         |typed| Ok(read(typed)),
         &[
@@ -167,7 +168,9 @@ fn a_typed_separator_of_thousands_is_never_taken_for_a_decimal_mark() {
             ("refused", "1,000~-12,500~1,367~1,30.00~1.2.3~12 50~1e3"),
         ],
     );
-    assert!(cell::plain_amount("1,459").parse::<Price>().is_ok() && cell::plain_amount("1,250").parse::<Price>().is_err());
+    assert!(
+        cell::plain_amount("1,459").parse::<Price>().is_ok() && cell::plain_amount("1,250").parse::<Price>().is_err()
+    );
 }
 
 #[test]
@@ -189,7 +192,10 @@ fn moments() {
     check(
         |text| cell::moment(text, cell::DateOrder::Unknown),
         &[
-            ("2026-10-31 19:00:00", "2026-10-31T19:00~2026-10-31 19:00:00~31 Oct 2026 7pm~31.10.2026 19.00~Oct 31, 2026 1900"),
+            (
+                "2026-10-31 19:00:00",
+                "2026-10-31T19:00~2026-10-31 19:00:00~31 Oct 2026 7pm~31.10.2026 19.00~Oct 31, 2026 1900",
+            ),
             ("2026-10-31 00:30:00", "10/31/2026 12:30 a.m."),
             ("bad-date", "2026-10-31~2026-10-31 7~2026-10-31 13pm~2026-10-31 24:00~2026-10-31 10:00+03:00"),
         ],
