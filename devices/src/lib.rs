@@ -17,7 +17,6 @@ pub mod choice;
 pub mod display;
 pub mod fiscal;
 pub mod frames;
-pub mod http;
 pub mod label_printer;
 pub mod label_scale;
 pub mod permits;

@@ -1,15 +1,18 @@
 //! Asks a device or a service that speaks HTTP. No request follows a redirect. Each has a connection of its own and
 //! is sent once, unless the client is made by [`ServiceClient::reusing_connections`].
 
-use std::fmt::Write as _;
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::io::AsyncReadExt;
+use bytes::Bytes;
+use http_body_util::{BodyExt, Full, Limited};
+use hyper::client::conn::http1;
+use hyper::header::{CONNECTION, CONTENT_LENGTH, CONTENT_TYPE, HOST};
+use hyper_util::rt::TokioIo;
 use tokio::time::{Instant, timeout_at};
 
-use crate::http::{self, ParseProgress};
-use crate::port::{self, BytePort, Connector};
+use crate::port::{BytePort, Connector};
 use pool::ConnectionPool;
 
 mod pool;
@@ -17,8 +20,10 @@ mod pool;
 /// The longest body that is sent or read: a receipt of a few thousand lines.
 pub const BODY_BYTES_MAX: usize = 1 << 20;
 pub const JSON: &str = "application/json; charset=utf-8";
-/// One read is enough for the usual answer.
-const READ_BYTES: usize = 4096;
+/// The head of an answer must fit.
+const BUFFER_BYTES_MAX: usize = 64 * 1024;
+
+type HttpRequest = hyper::Request<Full<Bytes>>;
 
 #[derive(Clone)]
 pub struct ServiceClient {
@@ -65,41 +70,36 @@ impl ServiceClient {
         ServiceClient { pool: Some(Arc::new(ConnectionPool::new())), ..ServiceClient::new(connector, host) }
     }
 
-    /// Returns `None` if a text would break out of its line.
-    fn head(&self, request: &ServiceRequest<'_>) -> Option<String> {
-        let ServiceRequest { method, path, headers, content_type, body, .. } = request;
-        let host = &self.host;
-        let is_path = path.bytes().all(|byte| byte.is_ascii_graphic());
-        if !is_path
-            || headers.iter().map(|(_, value)| *value).chain([host.as_str()]).any(|it| it.contains(char::is_control))
-        {
-            return None;
+    fn encode(&self, request: &ServiceRequest<'_>) -> Result<HttpRequest, hyper::http::Error> {
+        let mut head = hyper::Request::builder()
+            .method(request.method)
+            .uri(request.path)
+            .header(HOST, &self.host)
+            .header(CONTENT_TYPE, request.content_type)
+            .header(CONTENT_LENGTH, request.body.len());
+        for (name, value) in request.headers {
+            head = head.header(*name, *value);
         }
-        let length = body.len();
-        let mut head = format!(
-            "{method} {path} HTTP/1.1\r\nHost: {host}\r\nContent-Type: {content_type}\r\nContent-Length: {length}\r\n"
-        );
-        for (name, value) in *headers {
-            write!(head, "{name}: {value}\r\n").ok()?;
+        if self.pool.is_none() {
+            head = head.header(CONNECTION, "close");
         }
-        Some(head + if self.pool.is_some() { "\r\n" } else { "Connection: close\r\n\r\n" })
+        head.body(Full::new(Bytes::copy_from_slice(request.body)))
     }
 
     pub async fn send(&self, request: ServiceRequest<'_>) -> Result<ServiceResponse, NoResponse> {
-        let head = self.head(&request);
-        let head =
-            head.ok_or_else(|| NoResponse::Unreached("an id or a key has a sign that HTTP forbids".to_owned()))?;
         let deadline = Instant::now() + request.timeout;
-        let bytes = [head.as_bytes(), request.body].concat();
+        let request = self.encode(&request);
+        let request =
+            request.map_err(|_| NoResponse::Unreached("an id or a key has a sign that HTTP forbids".to_owned()))?;
         let Some(pool) = &self.pool else {
-            return exchange(&mut self.connect(deadline).await?, &bytes, deadline).await;
+            return exchange(&mut self.connect(deadline).await?, request, deadline).await;
         };
 
         let turn = timeout_at(deadline, pool.turns.acquire()).await;
         let _turn = turn.map_err(|_| NoResponse::Unreached("too many requests are waiting for it".to_owned()))?;
         let mut port = match pool.take() {
             Some(mut idle) => {
-                if let Ok(response) = exchange(&mut idle, &bytes, deadline).await {
+                if let Ok(response) = exchange(&mut idle, request.clone(), deadline).await {
                     pool.keep(idle);
                     return Ok(response);
                 }
@@ -108,7 +108,7 @@ impl ServiceClient {
             }
             None => self.connect(deadline).await?,
         };
-        let response = exchange(&mut port, &bytes, deadline).await?;
+        let response = exchange(&mut port, request, deadline).await?;
         pool.keep(port);
         Ok(response)
     }
@@ -121,30 +121,77 @@ impl ServiceClient {
     }
 }
 
+/// The library gets the port for this one request, so it can neither send that again nor close the port.
 async fn exchange(
     port: &mut Box<dyn BytePort>,
-    request: &[u8],
+    request: HttpRequest,
     deadline: Instant,
 ) -> Result<ServiceResponse, NoResponse> {
-    let sent = timeout_at(deadline, port::send(port, request)).await;
-    if !matches!(sent, Ok(Ok(()))) {
-        return Err(NoResponse::Unanswered);
+    let exchanging = async {
+        let mut builder = http1::Builder::new();
+        // Some devices expect header names in their usual case.
+        builder.title_case_headers(true).max_buf_size(BUFFER_BYTES_MAX).writev(false);
+        let (mut sender, connection) = builder.handshake(TokioIo::new(port)).await.ok()?;
+        let mut reading = pin!(async {
+            let response = sender.send_request(request).await.ok()?;
+            let status = response.status().as_u16();
+            let body = Limited::new(response.into_body(), BODY_BYTES_MAX).collect().await.ok()?;
+            Some(ServiceResponse { status, body: body.to_bytes().into() })
+        });
+        tokio::select! {
+            biased;
+            response = &mut reading => return response,
+            _ = connection.without_shutdown() => {}
+        }
+        reading.await
+    };
+    timeout_at(deadline, exchanging).await.ok().flatten().ok_or(NoResponse::Unanswered)
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::io::{AsyncReadExt, AsyncWriteExt};
+
+    use super::*;
+
+    /// The device sends `answer` once it has a request, and then closes the connection if `closes`.
+    async fn outcome(answer: String, closes: bool) -> String {
+        let connector: Connector = Arc::new(move || {
+            let (ours, mut device) = crate::port::memory();
+            let answer = answer.clone();
+            tokio::spawn(async move {
+                device.read_u8().await.unwrap();
+                device.write_all(answer.as_bytes()).await.ok();
+                while !closes && device.read_u8().await.is_ok() {}
+            });
+            Box::pin(async { Ok(Box::new(ours) as Box<dyn BytePort>) })
+        });
+        let timeout = Duration::from_secs(5);
+        let request = ServiceRequest { method: "GET", path: "/", headers: &[], content_type: JSON, body: &[], timeout };
+        match ServiceClient::new(connector, "").send(request).await {
+            Ok(ServiceResponse { status, body }) => format!("{status} {}", String::from_utf8_lossy(&body)),
+            Err(reason) => format!("{reason:?}"),
+        }
     }
 
-    let mut bytes = Vec::new();
-    let mut chunk = [0; READ_BYTES];
-    loop {
-        let count = match timeout_at(deadline, port.read(&mut chunk)).await {
-            Ok(Ok(count)) => count,
-            _ => return Err(NoResponse::Unanswered),
-        };
-        bytes.extend_from_slice(&chunk[..count]);
-        match http::read_response(&bytes, count == 0, BODY_BYTES_MAX) {
-            ParseProgress::Whole(response) => {
-                return Ok(ServiceResponse { status: response.status, body: response.body.into_owned() });
-            }
-            ParseProgress::Part if count > 0 => {}
-            _ => return Err(NoResponse::Unanswered),
+    #[tokio::test(start_paused = true)]
+    async fn only_a_whole_answer_counts_whatever_tells_its_length() {
+        const OK: &str = "HTTP/1.1 200 OK\r\n";
+        for (answer, closes, expected) in [
+            (format!("{OK}Content-Length: 2\r\n\r\n{{}}"), false, "200 {}"),
+            (format!("{OK}Content-Length: 2\r\n\r\n{{"), false, "Unanswered"),
+            (format!("{OK}Content-Length: 2\r\n\r\n{{"), true, "Unanswered"),
+            ("HTTP/1.1 204 No Content\r\n\r\n".to_owned(), false, "204 "),
+            (format!("{OK}\r\n{{}}"), true, "200 {}"),
+            (format!("HTTP/1.1 100 Continue\r\n\r\n{OK}Content-Length: 1\r\n\r\nx"), false, "200 x"),
+            (format!("{OK}Transfer-Encoding: chunked\r\n\r\n1\r\n{{\r\n1;a=b\r\n}}\r\n0\r\n\r\n"), false, "200 {}"),
+            (format!("{OK}Transfer-Encoding: chunked\r\n\r\n1\r\n{{\r\n"), true, "Unanswered"),
+            (format!("{OK}Content-Length: -1\r\n\r\n"), false, "Unanswered"),
+            (format!("{OK}\r\n{}", "x".repeat(BODY_BYTES_MAX + 1)), true, "Unanswered"),
+            (format!("{OK}A: {}\r\n\r\n", "x".repeat(2 * BUFFER_BYTES_MAX)), true, "Unanswered"),
+            ("SSH-2.0\r\n".to_owned(), false, "Unanswered"),
+        ] {
+            assert_eq!(outcome(answer.clone(), closes).await, expected, "{answer:.80}");
         }
     }
 }

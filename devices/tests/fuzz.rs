@@ -10,12 +10,12 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use devices::fiscal::atol::answers as atol;
 use devices::fiscal::shtrih::codec as shtrih;
-use devices::http::{self, ParseProgress};
 use devices::printer::escpos::answers as escpos;
 use devices::scale::polling::{PollProtocol, PollStep};
 use devices::scale::{cas, massa_100, mettler_8217, pos2};
 use devices::scanner::line::CodeSplitter;
 use devices::terminal::zvt::{codec as zvt, report};
+use emulators::http::{self, ParseProgress};
 use peak_alloc::PeakAlloc;
 
 #[global_allocator]
@@ -79,25 +79,6 @@ const ALL: &[Fuzzed] = &[
                     found();
                     assert!(item != shtrih::ShtrihFrame::Frame(Vec::new()));
                 }
-            })
-        },
-    },
-    Fuzzed {
-        name: "http, a response",
-        frames: &[
-            "HTTP/1.1 201 Created\r\nContent-Length: 2\r\n\r\n{}",
-            "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n1;a=b\r\n \r\n0\r\n\r\n",
-            "HTTP/1.1 100 Continue\r\n\r\n",
-            "HTTP/1.1 200 OK\r\n\r\n{}",
-        ],
-        frame_bytes: INPUT_BYTES_MAX,
-        is_stream: true,
-        value_factor: 0,
-        decode: |pieces| {
-            message(pieces, |kept| {
-                // What ends with the connection is the same answer, only longer.
-                let _ended = http::read_response(kept, true, HTTP_BODY_BYTES_MAX);
-                is_whole(&http::read_response(kept, false, HTTP_BODY_BYTES_MAX))
             })
         },
     },

@@ -65,7 +65,7 @@ async fn add_owner(database: Database, owner: OwnerCredentials) -> Result<bool, 
 
 fn draw_example(example: &ExampleReceipt) -> Vec<PaperLine> {
     let columns = example.text.columns as usize;
-    let lines = till::receipt_text::example(&example.profile, &example.text, &example.taxes, example.now);
+    let lines = receipt_text::example(&example.profile, &example.text, &example.taxes, example.now);
     lines.into_iter().filter_map(|line| paper_line(line, columns)).collect()
 }
 

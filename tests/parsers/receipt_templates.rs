@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use devices::printer::{Charset, PrintLine};
 use messages::v1::receipt::Receipt;
 use messages::v1::settings::ReceiptText;
-use till::receipt_text::{self, PrintContext};
+use receipt_text::PrintContext;
 
 const COLUMNS: [u32; 5] = [24, 25, 32, 48, 80];
 const CHARSETS: [Charset; 3] = [Charset::Cyrillic, Charset::CyrillicAndWestern, Charset::Unicode];

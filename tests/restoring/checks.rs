@@ -108,7 +108,8 @@ impl Trial {
     async fn check_nothing_is_taken_twice(&self) {
         self.check_no_order_is_given_twice().await;
         for seat in &self.history.taken_seats {
-            let scanned = self.company.till(Venue).scan(&seats(seat.session, [seat.number]).code()).await;
+            let scanned =
+                self.company.till(Venue).ask(TillCommand::AddTickets(seats(seat.session, [seat.number]))).await;
             assert!(scanned.is_err(), "{seat:?} is sold twice");
         }
         for code in &self.history.admitted_codes {

@@ -1,6 +1,7 @@
 //! A venue is restored from a backup that is older than the changes of its schedule.
 
 use chrono::{Local, TimeDelta};
+use messages::v1::till::TillCommand;
 use reqwest::Method;
 use sandbox::house::seats;
 use sandbox::in_system;
@@ -25,7 +26,7 @@ fn a_session_that_changed_its_day_hall_and_title_comes_back_with_its_guests() {
         let session = plan(admin, evening(7)).await;
         plan(admin, evening(8)).await;
         let till = company.till(Venue);
-        till.pay_cash(&soon(async || Ok(till.scan(&seats(session, [0]).code()).await?)).await).await;
+        till.pay_cash(&soon(async || Ok(till.ask(TillCommand::AddTickets(seats(session, [0]))).await?)).await).await;
         shows(admin, "/tickets/sales?ticket=1-1", "1-1 Adult").await;
         let wish = json!({ "id": uuid::Uuid::now_v7(), "session": session, "name": "Vera", "seats": [[1, ""]] });
         admin.send_json(Method::POST, BOOKINGS, &wish).await;

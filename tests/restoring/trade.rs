@@ -255,7 +255,10 @@ impl Trial {
     async fn sell_ticket(&mut self, session: SessionId) -> String {
         let seat = self.take_seat(session).await;
         self.company.till(Venue).printer.tear_off();
-        self.sell_at(Venue, &seats(session, [seat.number]).code()).await;
+        let order = TillCommand::AddTickets(seats(session, [seat.number]));
+        let added = soon(async || self.company.till(Venue).ask(order.clone()).await.context("adding a ticket")).await;
+        let receipt = self.company.till(Venue).pay_cash(&added).await;
+        self.keep(receipt);
         let printer = &self.company.till(Venue).printer;
         let code = |line: &String| Some(line.strip_prefix("[QR: ")?.strip_suffix(']')?.to_owned());
         let code = until("the ticket", async || printer.paper().iter().find_map(code)).await;

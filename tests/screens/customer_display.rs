@@ -2,7 +2,7 @@
 
 use cashier::pole;
 use messages::v1::view::TillView;
-use till::receipt_text::money_in;
+use receipt_text::money_in;
 
 use super::fixture::{line, money, place, sale};
 

@@ -226,7 +226,7 @@ fn bodies_are_read_within_their_limits() {
 
 #[test]
 fn money_and_quantity_know_no_floats() {
-    const EXACT: &[&str] = &["actors/core/messages/src/", "actors/till/src/"];
+    const EXACT: &[&str] = &["actors/core/messages/src/", "actors/core/receipt_text/src/", "actors/till/src/"];
     none(lines(
         |source| is_pure(source) || EXACT.iter().any(|start| source.path.starts_with(start)),
         |line| has_word(&line.code, "f32") || has_word(&line.code, "f64"),

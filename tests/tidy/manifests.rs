@@ -21,6 +21,8 @@ const FRAME: &[&str] = &[
     "sheets",
     "typeface",
     "pdf",
+    "locale",
+    "receipt_text",
     "web",
     "imports",
     "tui",
@@ -60,6 +62,7 @@ fn allowed(name: &str) -> Option<Vec<&'static str>> {
                 "sheets",
                 "typeface",
                 "pdf",
+                "receipt_text",
                 "web",
                 "imports",
                 "program",
@@ -73,8 +76,9 @@ fn allowed(name: &str) -> Option<Vec<&'static str>> {
         .concat()
     };
     Some(match name {
-        "domain" | "codec" | "typeface" => vec![],
+        "domain" | "codec" | "locale" | "typeface" => vec![],
         "pdf" => vec!["typeface"],
+        "receipt_text" => vec!["domain", "messages", "locale", "devices", "emulators"],
         "messages" => vec!["domain", "codec"],
         "devices" | "sheets" | "migrations" => vec!["domain"],
         "emulators" => vec!["domain", "devices"],
@@ -84,7 +88,7 @@ fn allowed(name: &str) -> Option<Vec<&'static str>> {
         "db" => vec!["domain", "migrations"],
         "trade" => vec!["domain", "messages", "link", "migrations", "db"],
         "receipt_index" => vec!["domain", "messages", "runtime", "db", "trade"],
-        "web" => vec!["domain", "messages", "runtime", "sheets"],
+        "web" => vec!["domain", "messages", "locale", "runtime", "sheets"],
         "imports" => vec!["domain", "messages", "runtime", "sheets", "web", "migrations", "db"],
         "program" => vec!["domain", "messages", "runtime", "link", "sheets", "web", "migrations", "db", "trade"],
         "tests" | "sandbox" => return None,

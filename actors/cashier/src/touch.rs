@@ -6,7 +6,6 @@
 //! only browsers that are in a till's [`PairingBook`].
 
 mod assets;
-mod camera;
 pub(crate) mod hub;
 pub(crate) mod pages;
 mod pairing;

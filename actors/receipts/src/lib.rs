@@ -17,7 +17,6 @@ use std::sync::LazyLock;
 
 use link::datasets::read::by_keys;
 use link::requests::MailReceiptRpc;
-use messages::v1::business::Directory;
 use messages::v1::catalogue::{OPERATORS, Operator};
 use messages::v1::receipt::Receipt;
 use messages::v1::settings::{ReceiptText, SettingsSection as _, TILL_SETTINGS};
@@ -54,16 +53,12 @@ const PATH: &str = "/receipts";
 const MENU: [MenuItem; 1] =
     [MenuItem { href: PATH, label: "menu-receipts", right: ViewSales, group: MenuGroup::Sales, position: 10 }];
 
-/// Lays a receipt out as a till does. Takes the name of who prints it, and the number of the copy.
-pub type ReceiptRenderer = fn(&ReceiptText, &Directory, &Receipt, String, Option<u32>) -> Vec<String>;
-
 #[derive(Clone)]
 struct ReceiptsState {
     mailer: Mailer,
     reader: DatabaseConnection,
     clock: Clock,
     directory: DirectoryCache,
-    print: ReceiptRenderer,
 }
 
 impl ReceiptsState {
@@ -79,7 +74,7 @@ impl ReceiptsState {
             None => staff.0.get(&receipt.operator.0).unwrap_or(&receipt.operator.0),
         };
         let number = copy.as_ref().map(|copy| copy.number);
-        Ok((self.print)(&settings, &self.directory.current(), receipt, cashier.to_owned(), number))
+        Ok(receipt_text::plain(&settings, &self.directory.current(), receipt, cashier.to_owned(), number))
     }
 }
 
@@ -96,12 +91,11 @@ impl AppState for ReceiptsState {
 
 type ReceiptsPage = Page<ViewSales, ReceiptsState>;
 
-pub fn register(context: &mut NodeContext, print: ReceiptRenderer) -> Registration {
+pub fn register(context: &mut NodeContext) -> Registration {
     let state = ReceiptsState {
         reader: context.database.reader.clone(),
         clock: context.clock.clone(),
         directory: context.directory.clone(),
-        print,
         mailer: context.mailer.clone(),
     };
     if state.mailer.has_queue() {

@@ -8,6 +8,7 @@ use domain::money::Money;
 use domain::tax::TaxClassId;
 use domain::vat::VatRate;
 use messages::v1::till::Slip;
+pub use messages::v1::till::TicketOrder;
 use serde::{Deserialize, Serialize};
 use web::texts::{Language, Localizer};
 
@@ -16,7 +17,7 @@ use crate::ids::SessionId;
 pub use crate::ids::TicketId;
 use crate::plan::{SeatNo, SeatingPlan};
 use crate::programme::Programme;
-use crate::seats::{BookingNo, SeatRef};
+use crate::seats::SeatRef;
 use crate::setup::UNLIMITED_VISITS;
 use crate::terms::TicketTerms;
 use crate::ticket_error::{TicketError, ensure};
@@ -24,35 +25,6 @@ use crate::{VenueTime, is_default};
 
 /// One receipt or reservation has at most this many tickets.
 pub const TICKETS_MAX: usize = 500;
-const ORDER_PREFIX: &str = "tickets:";
-
-/// What to add to a receipt. It reaches the till as a scanned code, so screens and scripts use the same way.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum TicketOrder {
-    /// Each seat with its tariff; an empty one is the zone's first.
-    Seats {
-        session: SessionId,
-        seats: Vec<(SeatNo, String)>,
-    },
-    Season {
-        name: String,
-        sessions: Vec<SessionId>,
-        seats: Vec<SeatNo>,
-    },
-    Pass(String),
-    Booking(BookingNo),
-}
-
-impl TicketOrder {
-    pub fn code(&self) -> String {
-        format!("{ORDER_PREFIX}{}", serde_json::json!(self))
-    }
-
-    pub fn read(code: &str) -> Option<TicketOrder> {
-        serde_json::from_str(code.strip_prefix(ORDER_PREFIX)?).ok()
-    }
-}
 
 /// What a ticket gets when its receipt closes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

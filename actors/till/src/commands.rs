@@ -6,22 +6,22 @@ use domain::sale_error::SaleError;
 use messages::v1::orders::CustomerOrderCommand;
 use messages::v1::till::{PromptAnswer, SelfServiceCommand, TillCommand, TillError, TillPrompt, TillReply};
 
-use crate::buyer::{declare_correction, name_buyer, require_plain_receipt};
-use crate::changing::change;
 use crate::counter::paper::list_receipts;
 use crate::counter::terminal::pending_request;
 use crate::dialogue::PromptAnswers;
-use crate::exchange::cancel_exchange;
-use crate::finding::find_sale;
 use crate::mailing::mail_receipt;
-use crate::operations::{close_shift, count, move_cash, open_drawer, open_shift, report_x};
-use crate::parking::list_parked;
-use crate::receipt_hooks::ReceiptHook;
+use crate::participants::receipt_hooks::ReceiptHook;
+use crate::returns::exchange::cancel_exchange;
+use crate::returns::finding::find_sale;
 use crate::returns::{choose_next, pick};
-use crate::self_service::{only_identifies, require_checked_age};
-use crate::selling::check_price;
-use crate::stock::check_stock;
-use crate::taxes::exempt;
+use crate::sale::buyer::{declare_correction, name_buyer, require_plain_receipt};
+use crate::sale::changing::change;
+use crate::sale::parking::list_parked;
+use crate::sale::self_service::{only_identifies, require_checked_age};
+use crate::sale::selling::check_price;
+use crate::sale::stock::check_stock;
+use crate::sale::taxes::exempt;
+use crate::shift::operations::{close_shift, count, move_cash, open_drawer, open_shift, report_x};
 use crate::till::Till;
 use crate::till_state::refused;
 
@@ -160,6 +160,7 @@ impl Till {
             Do::SignOff => till_state.sign_off().await,
             Do::Lock { break_ } => till_state.lock(break_, String::new()).await,
             Do::Scan { data, quantity } => self.scan(data, quantity).await,
+            Do::AddTickets(order) => Box::pin(self.add_tickets(&order)).await,
             Do::Weigh { data, tare } => self.weigh(data, tare).await,
             Do::RepeatLast => self.repeat_last().await,
             Do::CheckPrice { data } => check_price(till_state, &dialogue.answers, data).await,
@@ -282,6 +283,7 @@ fn changes_lines(command: &TillCommand) -> bool {
     matches!(
         command,
         Do::Scan { .. }
+            | Do::AddTickets(_)
             | Do::Weigh { .. }
             | Do::RepeatLast
             | Do::CheckPrice { .. }

@@ -17,7 +17,7 @@ use crate::counter::printing::PrintQueue;
 use crate::counter::terminal::AttachedTerminal;
 use crate::counter::upkeep::FiscalUpkeep;
 use crate::settings::TillPorts;
-use crate::store::TillChanges;
+use crate::storage::store::TillChanges;
 use crate::till_state::{TillState, refused};
 use crate::till_status::JournalRecord;
 
@@ -27,6 +27,7 @@ pub(crate) mod light;
 mod marking;
 pub(crate) mod paper;
 pub(crate) mod printing;
+pub(crate) mod refitting;
 mod settlement;
 pub(crate) mod terminal;
 mod totals;

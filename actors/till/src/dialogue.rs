@@ -11,7 +11,7 @@ use messages::v1::till::{TillCommand, TillError, TillPrompt, TillReply};
 use messages::v1::view::ApprovalShown;
 use sea_orm::DbErr;
 
-use crate::store::{self, TillChanges};
+use crate::storage::store::{self, TillChanges};
 use crate::till_state::TillState;
 use crate::till_status::JournalRecord;
 

@@ -16,103 +16,56 @@
 //! - TL-9 A till makes no receipt until its database was compared with its store's: it could reuse a number.
 //! - TL-6 A receipt, the shift's totals and the document for the store change in one transaction.
 //!
-//! Each part has its own module; `till` owns the parts and routes messages to them:
-//! - `till_state`: the till's state and its open receipt. All commits happen here; `staff` adds permissions.
-//! - `counter`: the fiscal device, terminals, scale and printer.
-//! - `goods`, `unit_codes`, `expiry`: what is checked before an item becomes a line.
+//! `till` owns the parts, `commands` maps each command to one of them, and every commit goes through `till_state`.
+//! - `sale`, `payment`, `returns`, `shift`: what the cashier does.
 //! - `dialogue`: prompts to the cashier, and the last results; `prompting` runs a command again with the answer.
-//! - `linked`: pairs of receipts, for `exchange` and `correction`.
-//! - `accounts`: customers, their points and gift cards.
-//! - `orders`, `debts`: customers' orders with their deposits, and what was bought on credit.
-//! - `online`: receipts of orders that were paid online, which need no cashier.
-//! - `pricing`, `store_clock`, `promoting`: the store's prices and time, promotions and coupons.
-//! - `participants`: features that take part in receipts, such as `marks`. One implements `receipt_hooks` and joins
-//!   with a row in [`TillPorts`].
-//!
-//! `commands` maps each command to the module that handles it.
+//! - `orders`, `online`: customers' orders with their deposits, and those that were paid online.
+//! - `counter`: the fiscal device, terminals, scale and printer.
+//! - `storage`, `catalogue`: the till's two databases.
+//! - `participants`: features that take part in receipts. One implements [`Participant`] and joins with a row in
+//!   [`TillPorts`].
 //!
 //! Must never: decide a price, a limit or a tax outside `domain`, or wait for the store in order to sell.
 
-mod accounts;
-mod business_day;
-mod buyer;
 pub mod catalogue;
-mod changing;
 mod commands;
-mod copies;
-mod correction;
 mod counter;
-mod credit;
-mod debts;
-mod deferred;
 mod dialogue;
-mod draft;
-mod drawer;
-mod exchange;
-mod expiry;
-mod finding;
-mod goods;
-mod licence;
-mod linked;
 mod mailing;
-mod marks;
-pub mod old;
 mod online;
-mod operations;
 mod orders;
-mod parking;
 mod participants;
-mod paying;
-mod points_change;
-mod pricing;
-mod promoting;
-mod promotion_state;
+mod payment;
 mod prompting;
-mod receipt_hooks;
-pub mod receipt_text;
-pub mod records;
-mod recovery;
-mod refitting;
-mod refunds;
 mod remote;
 mod returns;
-mod saga;
-mod salvaged;
-mod self_service;
-mod selling;
+mod sale;
 mod settings;
-mod shift_hold;
-mod staff;
-mod stock;
-mod store;
+mod shift;
+mod storage;
 mod store_clock;
-mod taxes;
 mod till;
 mod till_state;
 mod till_status;
 mod training;
-mod unit_codes;
-mod unsettled;
 mod upstream;
-mod vat_rates;
 mod view;
-mod whole;
-mod wire;
 
-pub use copies::TillCopies;
 pub use counter::light::FiscalLight;
+pub use counter::refitting::Refit;
 pub use online::{MakeOnlineReceipt, OnlineReceiptError, TendOnlineShift};
 pub use participants::TellEnds;
-pub use receipt_hooks::{HookResult, Participant, ReceiptHook};
-pub use recovery::TillRestore;
-pub use refitting::Refit;
+pub use participants::receipt_hooks::{HookResult, Participant, ReceiptHook};
 pub use remote::RemoteOrder;
 pub use returns::ReturnPurpose;
 pub use settings::{
     DeviceFactory, NotAStep, ParticipantFactory, Peripherals, PermitFactory, PrinterFactory, SagaStep, ScaleFactory,
     ShiftBar, StepHook, TerminalFactory, TillPorts, TillSettings, TrainingGround, UnknownOperators, ViewSender, views,
 };
-pub use shift_hold::IsBetweenShifts;
+pub use shift::hold::IsBetweenShifts;
+pub use storage::copies::TillCopies;
+pub use storage::recovery::TillRestore;
+pub use storage::{records, retention};
 pub use till::{ShowTill, Till, TillMonitorView};
 pub use till_state::TillState;
 pub use till_status::JournalRecord;

@@ -7,7 +7,7 @@ use link::requests::MailReceiptRpc;
 use messages::v1::requests::{MailReceiptOutcome, MailReceiptRequest};
 use messages::v1::till::{TillError, TillReply};
 
-use crate::store;
+use crate::storage::store;
 use crate::till_state::{TillState, read_error, refused};
 use crate::upstream::ask;
 

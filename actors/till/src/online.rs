@@ -18,10 +18,10 @@ use messages::v1::till::TillError;
 use runtime::actor::{Handle, Scope};
 
 use crate::counter::{device_error, document, fiscal};
-use crate::draft::ReceiptDraft;
-use crate::operations::finish_operation;
-use crate::saga::FiscalAttempt;
-use crate::store::{self, TillChanges};
+use crate::payment::saga::FiscalAttempt;
+use crate::sale::draft::ReceiptDraft;
+use crate::shift::operations::finish_operation;
+use crate::storage::store::{self, TillChanges};
 use crate::till::Till;
 use crate::till_state::{read_error, refused};
 use crate::till_status::{JournalRecord, SignedOn};

@@ -21,7 +21,6 @@ use messages::v1::orders::{CustomerOrderCommand, OrderInquiry, OrderInquiryAnswe
 use messages::v1::till::{TillError, TillReply};
 
 pub(crate) use self::collecting::{order_view, price_as_ordered};
-use crate::receipt_text;
 use crate::till::Till;
 use crate::till_state::{TillState, refused};
 use crate::upstream::ask;

@@ -1,20 +1,22 @@
 //! Features that take part in receipts: marked units, and whatever a shop adds (restaurant checks, seats).
 //! The till is given a list of them and calls each at fixed points in a receipt's life.
 
+pub(crate) mod receipt_hooks;
+
 use actix::Message;
 use domain::money::Money;
 use domain::receipt::{NewLine, ReceiptKind, ReceiptState};
 use domain::sale_error::SaleError;
 use domain::tender::TenderKind;
-use messages::v1::till::{OpenCheck, TillCommand, TillError};
+use messages::v1::till::{OpenCheck, TicketOrder, TillCommand, TillError};
 
 use crate::counter::Devices;
-use crate::marks::MarksParticipant;
-use crate::receipt_hooks::{Participant, ReceiptHook};
-use crate::records;
+use crate::participants::receipt_hooks::{Participant, ReceiptHook};
 use crate::returns::ReturnPurpose;
+use crate::sale::marks::MarksParticipant;
 use crate::settings::ParticipantFactory;
-use crate::store::TillChanges;
+use crate::storage::records;
+use crate::storage::store::TillChanges;
 use crate::till_state::{TillState, read_error, refused};
 use crate::till_status::JournalRecord;
 
@@ -77,12 +79,21 @@ impl Participants {
 
     /// Offers a code that the catalogue lacks. Returns whether it has added lines.
     pub(crate) async fn scanned(&mut self, till_state: &mut TillState, code: &str) -> Result<bool, TillError> {
+        self.change(till_state, ReceiptHook::Scanned(code)).await
+    }
+
+    /// Returns whether a participant has added lines for them.
+    pub(crate) async fn tickets_ordered(
+        &mut self,
+        till_state: &mut TillState,
+        order: &TicketOrder,
+    ) -> Result<bool, TillError> {
         for participant in &mut self.all {
-            if let Some(right) = participant.right_to_add(code).await? {
+            if let Some(right) = participant.right_to_sell(order).await? {
                 till_state.require(right).await?;
             }
         }
-        self.change(till_state, ReceiptHook::Scanned(code)).await
+        self.change(till_state, ReceiptHook::TicketsOrdered(order)).await
     }
 
     pub(crate) async fn lines_changed(&mut self, till_state: &mut TillState) -> Result<bool, TillError> {

@@ -8,7 +8,7 @@ use messages::v1::till::{ItemChoice, PromptAnswer, TillCommand, TillError, TillP
 use messages::v1::view::ApprovalShown;
 
 use crate::dialogue::{PendingCommand, PromptAnswers, note_age_declined};
-use crate::selling::identify;
+use crate::sale::selling::identify;
 use crate::till::Till;
 use crate::till_state::{MissingRightRequest, TillState, read_error, refused};
 

@@ -5,7 +5,7 @@ use domain::sale_error::SaleError;
 use messages::v1::till::TillError;
 use runtime::actor::{Handle, Scope};
 
-use crate::operations::close_remotely;
+use crate::shift::operations::close_remotely;
 use crate::till::Till;
 use crate::till_state::refused;
 

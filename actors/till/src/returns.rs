@@ -1,5 +1,11 @@
 //! Returns: against a sale found at this till or above, against one that cannot be found now, or without a receipt.
 
+pub(crate) mod correction;
+pub(crate) mod exchange;
+pub(crate) mod finding;
+pub(crate) mod linked;
+pub(crate) mod refunds;
+
 use chrono::TimeDelta;
 use domain::barcode::mark::UnitCode;
 use domain::ids::ReceiptId;
@@ -11,28 +17,28 @@ use domain::rights::{RightRequest, TillRight};
 use domain::sale_error::SaleError;
 use domain::serial_number::serial_number;
 use domain::tender::TenderKind;
-use messages::v1::receipt::FoundReceipt;
+use messages::v1::receipt::{FoundReceipt, ending};
 use messages::v1::settings::SaleRules;
 use messages::v1::till::{ReturnLine, TillError, TillReply};
 
-use crate::accounts::{
-    check_cashier_limits, check_cashier_limits_of, open_return_settlement, points_settlement, settle,
-};
 use crate::catalogue::LookupResult;
 use crate::dialogue::PromptAnswers;
-use crate::draft::ReceiptDraft;
-use crate::finding::{fiscal_code, numbered_piece, sale};
-use crate::goods::not_one_item;
-use crate::marks::claim_for_return;
-use crate::promoting::price_return;
-use crate::refunds::{permit_cash, plan_refund, refund_rounding, require_returnable};
-use crate::selling::identify;
-use crate::staff::noted_grants;
-use crate::store::TillChanges;
+use crate::payment::accounts::{
+    check_cashier_limits, check_cashier_limits_of, open_return_settlement, points_settlement, settle,
+};
+use crate::returns::finding::{fiscal_code, numbered_piece, sale};
+use crate::returns::refunds::{permit_cash, plan_refund, refund_rounding, require_returnable};
+use crate::sale::draft::ReceiptDraft;
+use crate::sale::goods::not_one_item;
+use crate::sale::marks::claim_for_return;
+use crate::sale::promoting::price_return;
+use crate::sale::selling::identify;
+use crate::shift::staff::noted_grants;
+use crate::storage::store::TillChanges;
+use crate::storage::wire::sold;
 use crate::till::Till;
 use crate::till_state::{TillState, refused};
 use crate::till_status::JournalRecord;
-use crate::wire::{self, sold};
 
 /// The choice of tender that refunds a sale the way it was paid.
 pub(crate) const AS_PAID: TenderKind = TenderKind::Card;
@@ -174,7 +180,7 @@ impl Till {
         let parts = plan_refund(&self.till_state, &found, &refundable, &mut draft, AS_PAID).await?;
         let open_return = draft.receipt;
         let refund =
-            open_return.tenders().iter().chain(&parts).filter(|part| part.amount.is_positive()).map(wire::tender);
+            open_return.tenders().iter().chain(&parts).filter(|part| part.amount.is_positive()).map(ending::tender);
         Ok(TillReply { refund: Some(refund.collect()), ..TillReply::default() })
     }
 }

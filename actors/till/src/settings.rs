@@ -25,7 +25,7 @@ use tokio::sync::watch;
 
 use crate::FiscalLight;
 use crate::catalogue::Catalogue;
-use crate::receipt_hooks::Participant;
+use crate::participants::receipt_hooks::Participant;
 
 /// What to do with an operator number that is not in the staff list.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

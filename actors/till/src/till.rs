@@ -15,17 +15,17 @@ use runtime::spec::StartError;
 use serde::Serialize;
 use tokio::sync::watch;
 
-use crate::accounts::{CustomerAnswered, LookAtAccounts, Released, TillAccounts, Told};
 use crate::counter::Devices;
 use crate::counter::light::FiscalLight;
 use crate::counter::printing::PrinterJob;
 use crate::dialogue::Dialogue;
-use crate::licence::Licensing;
 use crate::participants::{Participants, TellEnds};
-use crate::promotion_state::PromotionState;
-use crate::recovery::Comparison;
+use crate::payment::accounts::{CustomerAnswered, LookAtAccounts, Released, TillAccounts, Told};
+use crate::sale::promotion_state::PromotionState;
 use crate::settings::{TillPorts, TillSettings, ViewSender};
-use crate::store;
+use crate::shift::licence::Licensing;
+use crate::storage::recovery::Comparison;
+use crate::storage::store;
 use crate::till_state::TillState;
 use crate::training::Training;
 

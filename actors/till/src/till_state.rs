@@ -28,11 +28,11 @@ use sea_orm::DbErr;
 use uuid::Uuid;
 
 use crate::catalogue::Catalogue;
+use crate::sale::vat_rates::VatRates;
 use crate::settings::{SagaStep, TillPorts, TillSettings};
-use crate::store::{self, CommitError, PersistedState, TillChanges};
+use crate::storage::store::{self, CommitError, PersistedState, TillChanges};
 use crate::store_clock::StoreClock;
 use crate::till_status::{JournalRecord, SignedOn, TillStatus};
-use crate::vat_rates::VatRates;
 
 /// Clock corrections amount to minutes; a clock that is further behind than this is wrong.
 const CLOCK_BACK_MAX_MS: i64 = 10 * 60 * 1000;

@@ -20,7 +20,7 @@ use messages::v1::view::TerminalWork;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use crate::deferred::{LinkedReceipt, UnsettledWork};
+use crate::sale::deferred::{LinkedReceipt, UnsettledWork};
 
 pub use record::JournalRecord;
 pub(crate) use record::{BegunOperation, FiscalOperation, SignedOn};

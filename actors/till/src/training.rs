@@ -16,7 +16,7 @@ use runtime::spec::StartError;
 use sea_orm::DbErr;
 
 use crate::settings::{DeviceFactory, Peripherals, TillPorts, TillSettings, TrainingGround};
-use crate::store::TillChanges;
+use crate::storage::store::TillChanges;
 use crate::till::Till;
 use crate::till_state::{TillState, refused};
 use crate::till_status::JournalRecord;

@@ -6,13 +6,15 @@ use domain::ids::TillAddress;
 use domain::money::Money;
 use domain::receipt::{OpenReceipt, PendingPaymentKind};
 use domain::tender::TenderKind;
+use messages::v1::receipt::ending;
 use messages::v1::view::{PlaceShown, StatusLight, TerminalWork, TillView};
 
-use crate::paying::due_by;
-use crate::self_service::owed_age_check;
+use crate::orders;
+use crate::payment::paying::due_by;
+use crate::returns::exchange;
+use crate::sale::self_service::owed_age_check;
 use crate::till::Till;
 use crate::till_state::TillState;
-use crate::{exchange, orders, wire};
 
 fn place(till_state: &TillState) -> Box<PlaceShown> {
     let directory = till_state.catalogue.directory();
@@ -67,12 +69,12 @@ impl Till {
             sequence: receipt.map_or(status.next_sequence, |receipt| receipt.opening().sequence),
             mode: till_state.mode(),
             kind: till_state.next_kind(),
-            lines: receipt.map(|receipt| receipt.lines().iter().map(wire::line).collect()).unwrap_or_default(),
+            lines: receipt.map(|receipt| receipt.lines().iter().map(ending::line).collect()).unwrap_or_default(),
             last_line: receipt.and(dialogue.last_line),
             total: receipt.map_or(Money::ZERO, OpenReceipt::total),
             discount: receipt.map_or(Money::ZERO, OpenReceipt::discount),
             tax: receipt.map(OpenReceipt::tax_summary).unwrap_or_default(),
-            tenders: receipt.map(wire::tenders).unwrap_or_default(),
+            tenders: receipt.map(ending::tenders).unwrap_or_default(),
             due: till_state.due().unwrap_or_default(),
             change: closed.map(|closed| closed.change),
             fiscal: self.devices.fiscal_light(till_state),
@@ -90,7 +92,7 @@ impl Till {
             asks: dialogue.asks().cloned(),
             training: till_state.settings.training,
             customer: receipt.and_then(|receipt| receipt.customer().map(str::to_owned)),
-            discounts: receipt.map(wire::discounts).unwrap_or_default(),
+            discounts: receipt.map(ending::discounts).unwrap_or_default(),
             due_in_cash: receipt.map_or(Money::ZERO, |receipt| due_by(till_state, receipt, TenderKind::Cash)),
             locked: till_state.current_lock(),
             terminal: receipt.and_then(OpenReceipt::pending_payment).map(|payment| TerminalWork {

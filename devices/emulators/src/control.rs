@@ -11,7 +11,6 @@ use std::error::Error;
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use devices::http::{self, DeviceRequest, ParseProgress};
 use serde_json::{Value, json};
 use tokio::io::{self, AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
@@ -19,6 +18,7 @@ use tokio::task::JoinSet;
 use tokio::time::timeout;
 
 use super::fault::{self, InjectedFault, NotFault};
+use crate::http::{self, DeviceRequest, ParseProgress};
 
 /// A browser sends less than a kilobyte; a request that is longer is refused.
 const REQUEST_BYTES_MAX: usize = 8192;

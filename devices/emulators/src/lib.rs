@@ -15,6 +15,7 @@ pub mod emulator;
 pub mod escpos;
 pub mod fault;
 pub mod fiscal;
+pub mod http;
 pub mod label_scale;
 pub mod listen;
 pub mod outside;

@@ -9,7 +9,6 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use chrono::Utc;
 use data_encoding::BASE64;
 use devices::access::DeviceOptions;
-use devices::http::DeviceRequest;
 use devices::permits::{CLIENT_ID, CLIENT_TOKEN};
 use devices::port::{BytePort, Connector};
 use domain::barcode::mark::UnitCode;
@@ -18,6 +17,7 @@ use uuid::Uuid;
 
 use crate::control::{self, ControlError, Controllable};
 use crate::fault::InjectedFault;
+use crate::http::DeviceRequest;
 use crate::listen::{self, Emulated};
 use crate::web_server::{self, json_response};
 

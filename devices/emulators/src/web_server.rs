@@ -1,6 +1,6 @@
 //! Serves one HTTP request on a link, for the simulators of devices and services that speak HTTP.
 
-use devices::http::{self, DeviceRequest, ParseProgress};
+use crate::http::{self, DeviceRequest, ParseProgress};
 use devices::port::BytePort;
 use devices::web_client::{BODY_BYTES_MAX, JSON};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};

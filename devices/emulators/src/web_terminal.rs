@@ -7,7 +7,6 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use devices::access::DeviceOptions;
-use devices::http::DeviceRequest;
 use devices::port::{BytePort, Connector};
 use devices::terminal::TerminalTotals;
 use domain::country::currency_code;
@@ -21,6 +20,7 @@ use tokio::time::Instant;
 use crate::bank::{BankLedger, Cardholder, Charge};
 use crate::control::{self, ControlError, Controllable, set_fault};
 use crate::fault::InjectedFault;
+use crate::http::DeviceRequest;
 use crate::listen::{self, Emulated};
 use crate::terminal::SimulatedTerminal;
 use crate::{journal, web_server};

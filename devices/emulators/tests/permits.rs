@@ -6,12 +6,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use devices::access::{DeviceAccess, DeviceOptions, OptionError};
-use devices::http;
 use devices::permits::{self, ANSWER_TIMEOUT, CLIENT_TOKEN, PermitAnswer, PermitError, PermitService};
 use devices::port::{self, BytePort, Connector};
 use domain::marking::UnitStanding;
 use emulators::control::Controllable;
 use emulators::fault::InjectedFault;
+use emulators::http;
 use emulators::permits::PermitsHandle;
 use serde_json::{Value, json};
 use tokio::io::AsyncWriteExt;

@@ -199,7 +199,7 @@ impl Cashier {
         let order =
             TicketOrder::Seats { session, seats: seats.into_iter().map(|seat| (seat, String::new())).collect() };
 
-        let mut due = self.ask_till(TillCommand::Scan { data: order.code(), quantity: None }).await?.due?;
+        let mut due = self.ask_till(TillCommand::AddTickets(order)).await?.due?;
         self.pause(12_000).await;
         for item in items().sample(&mut self.random, count / 2) {
             due = self.ask_till(TillCommand::Scan { data: item.code.0.clone(), quantity: None }).await?.due?;

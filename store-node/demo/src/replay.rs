@@ -2,6 +2,7 @@
 
 mod actions;
 mod commands;
+mod compat;
 pub mod expect;
 mod head_office;
 mod parts;

@@ -42,7 +42,7 @@ pub fn all() -> Vec<Feature<StoreDeps>> {
         Feature::new(backoffice::RECOVERY, sales),
         Feature::new(receipts::RECOVERY, |context, deps: &StoreDeps| {
             receipts::forward_mail_requests(context, deps.upstream.clone());
-            receipts::register(context, till::receipt_text::plain)
+            receipts::register(context)
         }),
         Feature::new(stock::STORE_RECOVERY, |context, deps: &StoreDeps| {
             stock::register_at_store(context, deps.parts.store.clone(), deps.upstream.clone())

@@ -154,10 +154,7 @@ impl SeatsParticipant {
 
     async fn answer(&self, hook: ReceiptHook<'_>, till_state: &TillState) -> Result<Vec<JournalRecord>, TillError> {
         let done = match hook {
-            ReceiptHook::Scanned(code) => match TicketOrder::read(code) {
-                Some(order) => return self.add(order, till_state).await,
-                None => Ok(()),
-            },
+            ReceiptHook::TicketsOrdered(order) => return self.add(order.clone(), till_state).await,
             ReceiptHook::Changed => self.update_hold(till_state, sold_tickets(till_state)).await,
             ReceiptHook::Paying => self.update_hold(till_state, tickets_in_payment(till_state)).await,
             ReceiptHook::Ended(ended) => {
@@ -176,7 +173,7 @@ impl SeatsParticipant {
                 self.office.end(ended.receipt.uid, ending).await
             }
             ReceiptHook::Unknown(receipt) => self.office.end(receipt, ReceiptEnding::Unknown).await,
-            ReceiptHook::Adding { .. } | ReceiptHook::Pinned => Ok(()),
+            ReceiptHook::Scanned(_) | ReceiptHook::Adding { .. } | ReceiptHook::Pinned => Ok(()),
         };
         done.map(|()| Vec::new()).map_err(|refusal| self.refused(refusal))
     }
@@ -211,10 +208,13 @@ impl Participant for SeatsParticipant {
         std::future::ready(self.office.views.borrow().holds.clone()).boxed_local()
     }
 
-    fn right_to_add<'a>(&'a mut self, code: &'a str) -> LocalBoxFuture<'a, Result<Option<RightRequest>, TillError>> {
+    fn right_to_sell<'a>(
+        &'a mut self,
+        order: &'a TicketOrder,
+    ) -> LocalBoxFuture<'a, Result<Option<RightRequest>, TillError>> {
         Box::pin(async {
-            let Some(order) = TicketOrder::read(code) else { return Ok(None) };
-            let needs_approval = self.office.needs_approval(order).await.map_err(|refusal| self.refused(refusal))?;
+            let needs_approval =
+                self.office.needs_approval(order.clone()).await.map_err(|refusal| self.refused(refusal))?;
             Ok(needs_approval.then_some(RightRequest::Discount { hundredths: 10_000 }))
         })
     }

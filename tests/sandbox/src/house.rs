@@ -263,7 +263,7 @@ impl House {
 
     /// Returns what is due, or the code of the refusal.
     pub async fn add(&self, till: u32, order: TicketOrder) -> Result<Money, String> {
-        let reply = self.key(till, TillCommand::Scan { data: order.code(), quantity: None }).await;
+        let reply = self.key(till, TillCommand::AddTickets(order)).await;
         reply.map(|reply| reply.due.expect("something is due")).map_err(|error| error.code().to_owned())
     }
 

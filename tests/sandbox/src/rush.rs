@@ -52,7 +52,7 @@ pub async fn sell_out(house: &mut House, capacity: u32, faults: Faults, kills: u
             let wanted = free.into_iter().sample(&mut random, party);
             let added = match wanted.is_empty() {
                 true => None,
-                false => key(TillCommand::Scan { data: seats(session, wanted).code(), quantity: None }).await.ok(),
+                false => key(TillCommand::AddTickets(seats(session, wanted))).await.ok(),
             };
             let Some(amount) = added.and_then(|reply| reply.due) else {
                 refused.set(refused.get() + u32::from(party > 0));

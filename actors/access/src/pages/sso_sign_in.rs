@@ -16,7 +16,7 @@ use web::layout::{self, SSO_START, next_address};
 use web::page_layout::redirect;
 use web::routes::{GuardedRoute, get};
 use web::site::Site;
-use web::texts::{Language, Localizer};
+use web::texts::{Localizer, language_of};
 
 use super::{AccessState, TEXTS, trust};
 use crate::office_users::OfficeUsers;
@@ -104,7 +104,7 @@ fn with_cookies(mut answer: HttpResponse, cookies: &[Cookie<'_>]) -> HttpResult 
 /// Shows the cause on the sign-in page, where a password still works.
 async fn refuse(request: &HttpRequest, site: &Site, next: &str, error: &SsoError) -> HttpResult {
     tracing::warn!(from = %web::client::address(request), %error, "single sign-on has failed");
-    let refusal = error.refusal(&Localizer::new(&TEXTS, Language::of(request)));
+    let refusal = error.refusal(&Localizer::new(&TEXTS, language_of(request)));
     layout::sign_in(request, site, next_address(next), "", Some(&refusal)).await
 }
 

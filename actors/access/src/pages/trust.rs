@@ -21,7 +21,7 @@ use web::qr;
 use web::rights::{KeepOwnAccount, ViewStores};
 use web::routes::{GuardedRoute, get};
 use web::site::{Banner, Pages, Site};
-use web::texts::{Language, Localizer, Texts};
+use web::texts::{Localizer, Texts, language_of};
 
 const DOWNLOAD: &str = "/trust/openstore.crt";
 const HTTPS_PORT: u16 = 443;
@@ -129,7 +129,7 @@ async fn page(
     authenticator: Data<Authenticator>,
 ) -> HttpResult {
     let principal = authenticator.authenticate(&request).await?;
-    let l10n = Localizer::new(&TEXTS, Language::of(&request));
+    let l10n = Localizer::new(&TEXTS, language_of(&request));
     let status = trust.certificate.status();
     let for_phones = host_for_phones(&request, &trust.certificate.addresses()).map(|host| {
         let trust_page = format!("http://{host}{TRUST_PAGE}");

@@ -17,7 +17,7 @@ use web::http_error::HttpResult;
 use web::page::AppState;
 use web::page_layout::redirect;
 use web::password::{PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN};
-use web::texts::{Language, Localizer};
+use web::texts::{Localizer, language_of};
 
 use super::{OwnerCredentials, SetupState, SetupStep, render_step};
 use crate::checks::NAME_CHARS_MAX;
@@ -53,7 +53,7 @@ impl FromRequest for LinkForm {
                 Method::POST => FormBody::<FormData>::from_request(&request, &mut payload).await?.0,
                 _ => Query::<FormData>::extract(&request).await?.0,
             };
-            let form = FormState::new(Localizer::new(SetupState::texts(), Language::of(&request)), values);
+            let form = FormState::new(Localizer::new(SetupState::texts(), language_of(&request)), values);
             if !Data::<SetupState>::extract(&request).await?.first_run.is_key(form.value("key")) {
                 return Err(InternalError::from_response("the link is dead", render_dead_link(&form)?).into());
             }

@@ -11,11 +11,12 @@ use messages::v1::machines::{PairedScreen, ScreenRole};
 use serde::Deserialize;
 use tui::touch::icon;
 use web::body::FormBody;
+use web::camera::{self, SoughtCodes};
 use web::channel::TRUST_PAGE;
 use web::http_error::{HttpError, HttpResult};
-use web::texts::Language;
+use web::texts::language_of;
 
-use super::{TouchAuthority, TouchSite, TouchTill, assets, camera, socket};
+use super::{TouchAuthority, TouchSite, TouchTill, assets, socket};
 use crate::texts::ScreenTexts;
 
 /// A browser has a cookie for each of its screens, named by this and the screen's id.
@@ -184,7 +185,7 @@ fn screen_title(texts: &ScreenTexts, number: TillId, role: ScreenRole) -> String
 }
 
 fn front(site: &TouchSite, request: &HttpRequest, code: String) -> FrontPage {
-    let texts = ScreenTexts::new(Language::of(request));
+    let texts = ScreenTexts::new(language_of(request));
     let link = |pairing: BrowserPairing| ScreenLink {
         label: screen_title(&texts, pairing.number, pairing.screen.role),
         address: pairing.address(),
@@ -232,7 +233,7 @@ async fn pair(site: Data<TouchSite>, request: HttpRequest, FormBody(form): FormB
 async fn trust_page(site: Data<TouchSite>, request: HttpRequest) -> HttpResult {
     let authority = site.authority().ok_or_else(HttpError::no_such_page)?;
     let host = web::channel::requested_host(&request).ok_or_else(HttpError::no_such_page)?;
-    let texts = ScreenTexts::new(Language::of(&request));
+    let texts = ScreenTexts::new(language_of(&request));
     let page =
         CertificatePage { texts, fingerprint: authority.fingerprint, secure_address: format!("https://{host}/") };
     html(HttpResponse::Ok(), &page)
@@ -351,6 +352,6 @@ async fn read_camera(
     }
     let reading = tokio::time::timeout(PICTURE_DEADLINE, body.to_bytes_limited(camera::SIDE_PIXELS_MAX.pow(2)));
     let Ok(Ok(Ok(grey))) = reading.await else { return HttpResponse::PayloadTooLarge().finish() };
-    let code = camera::read_code(grey.into(), size.width).await;
+    let code = camera::read_code(grey.into(), size.width, SoughtCodes::Any).await;
     HttpResponse::Ok().content_type(ContentType::plaintext()).body(code.unwrap_or_default())
 }

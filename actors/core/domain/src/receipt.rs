@@ -57,6 +57,7 @@ pub use event::{
 };
 pub use input::ReceiptInput;
 pub use line::{Line, LineSource, LineTraits, NewLine, UnitMark};
+pub use payment::SEEN_ON_SLIP;
 pub(crate) use pricing::discount_amount;
 pub use pricing::hundredths_of;
 pub use tax::{SettledTaxes, TaxableAmount, taxes_on};

@@ -25,7 +25,7 @@ use crate::password::{self, HashingTurn};
 pub use crate::principal::Principal;
 use crate::principal::STORE_COOKIE;
 use crate::rights::{Right, Role, StoreScope};
-use crate::texts::Language;
+use crate::texts::{Language, language_of};
 
 /// A working day and a little more.
 pub const SESSION_LIFETIME: Duration = Duration::from_secs(12 * 3600);
@@ -196,7 +196,7 @@ impl Authenticator {
     ) -> Result<Cookie<'static>, HttpError> {
         let name = name.trim().chars().take(NAME_CHARS_MAX).collect();
         let attempt = Arc::new(SignInAttempt { name, address: crate::client::address(request) });
-        let typed = TypedSignIn { name: &attempt.name, password, code, language: Language::of(request) };
+        let typed = TypedSignIn { name: &attempt.name, password, code, language: language_of(request) };
         let user = self.identify(&attempt, typed).await.inspect_err(|refusal| {
             if refusal.status().is_client_error() {
                 self.guesses.failed(&attempt);
@@ -255,7 +255,7 @@ impl Authenticator {
         let now_ms = Clock::system().now_ms();
         let principal = self.users.of_session(hash_of(token.value()), now_ms).await.map_err(HttpError::internal)?;
         let store_choice = request.cookie(STORE_COOKIE).map(|cookie| cookie.value().to_owned());
-        Ok(principal.map(|principal| Principal { language: Language::of(request), store_choice, ..principal }))
+        Ok(principal.map(|principal| Principal { language: language_of(request), store_choice, ..principal }))
     }
 
     async fn holder_of_token(&self, hash: [u8; 32]) -> Result<Option<Principal>, HttpError> {

@@ -10,7 +10,7 @@ use askama::Template;
 use crate::authentication::{Authenticator, Principal};
 use crate::http_error::{ErrorTemplate, HttpError};
 use crate::site::Site;
-use crate::texts::{Language, Localizer};
+use crate::texts::{Language, Localizer, language_of};
 use crate::{console, layout};
 
 #[derive(Template)]
@@ -50,7 +50,7 @@ pub async fn in_language(
     next: Next<impl MessageBody + 'static>,
 ) -> Result<ServiceResponse<BoxBody>, Error> {
     // The call consumes the request.
-    let language = Language::of(request.request());
+    let language = language_of(request.request());
     let answer = next.call(request).await?;
     let refusal = answer.response().error().and_then(|error| error.as_error::<HttpError>());
     match refusal.filter(|refusal| refusal.is_page()).cloned() {

@@ -13,7 +13,7 @@ use crate::channel::TRUST_PAGE;
 use crate::components::PageLink;
 use crate::http_error::{HttpError, HttpResult};
 use crate::site::Site;
-use crate::texts::{Language, Localizer};
+use crate::texts::{Localizer, language_of};
 
 /// A sign-in through the identity provider begins at this address.
 pub const SSO_START: &str = "/sign-in/sso";
@@ -65,7 +65,7 @@ pub async fn sign_in(
     name: &str,
     refusal: Option<&HttpError>,
 ) -> HttpResult {
-    let l10n = Localizer::of_kit(Language::of(request));
+    let l10n = Localizer::of_kit(language_of(request));
     let refusal = refusal.map(|refusal| (refusal.message(&l10n), refusal));
     let page = SignIn {
         l10n,
@@ -100,7 +100,7 @@ struct SignedInPage<'a> {
 /// Leads a visitor who has come from another site on to `next`. A redirect would still count as that site's request,
 /// and the browser would leave out the session's strict cookie.
 pub fn signed_in(request: &HttpRequest, next: &str) -> HttpResult {
-    let page = SignedInPage { l10n: Localizer::of_kit(Language::of(request)), next: next_address(next) };
+    let page = SignedInPage { l10n: Localizer::of_kit(language_of(request)), next: next_address(next) };
     Ok(html(page.render().map_err(render_error)?))
 }
 

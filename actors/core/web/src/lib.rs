@@ -21,6 +21,7 @@ pub mod authentication;
 pub mod body;
 mod body_limits;
 pub mod bulk;
+pub mod camera;
 pub mod channel;
 pub mod charts;
 pub mod client;
@@ -60,3 +61,5 @@ mod store_choice;
 pub mod table;
 pub mod texts;
 pub mod throttle;
+
+pub use locale::locales;

@@ -1,7 +1,6 @@
 //! Words and figures in the visitor's language. Each feature brings its texts as Fluent files, built in; what every
 //! page needs is here, and English stands in for what is missing.
 
-use std::str::FromStr;
 use std::sync::LazyLock;
 
 use actix_web::HttpRequest;
@@ -10,12 +9,10 @@ use chrono::{DateTime, Datelike, NaiveDate, NaiveDateTime, TimeDelta, Utc};
 use domain::country::{Currency, LocalFormats, group_digits};
 use domain::money::Price;
 use domain::quantity::{Quantity, Unit};
-pub use fluent_bundle::FluentValue;
-use fluent_bundle::concurrent::FluentBundle;
-use fluent_bundle::{FluentArgs, FluentResource};
+use locale::{FluentArgs, locales};
+pub use locale::{FluentValue, Language, Texts, UnknownLanguage};
 use messages::v1::business::StoreProfile;
 use runtime::clock::WallTime;
-use serde::{Deserialize, Serialize};
 use sheets::DecimalMark;
 
 /// This cookie keeps the language that a visitor chose.
@@ -26,59 +23,10 @@ const WORD_PREFIX: &str = "word-";
 /// Shown in place of a missing value.
 pub const NOTHING: &str = "\u{2013}";
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Language {
-    #[default]
-    En,
-    Ru,
-    Uk,
-}
-
-impl Language {
-    pub const ALL: [Language; 3] = [Language::En, Language::Ru, Language::Uk];
-
-    /// Browsers and files name the language by this code.
-    pub fn code(self) -> &'static str {
-        match self {
-            Language::En => "en",
-            Language::Ru => "ru",
-            Language::Uk => "uk",
-        }
-    }
-
-    /// Returns the name that its speakers use.
-    pub fn name(self) -> &'static str {
-        match self {
-            Language::En => "English",
-            Language::Ru => "Русский",
-            Language::Uk => "Українська",
-        }
-    }
-
-    pub fn with_code(code: &str) -> Option<Language> {
-        Language::ALL.into_iter().find(|language| language.code() == code)
-    }
-
-    /// The visitor's choice, else what the browser asks for.
-    pub fn of(request: &HttpRequest) -> Language {
-        let chosen = request.cookie(COOKIE).and_then(|cookie| Language::with_code(cookie.value()));
-        chosen.or_else(|| browser_language(request)).unwrap_or_default()
-    }
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("\"{code}\" is none of en, ru, uk")]
-pub struct UnknownLanguage {
-    code: String,
-}
-
-/// Settings and commands name a language by its code.
-impl FromStr for Language {
-    type Err = UnknownLanguage;
-    fn from_str(code: &str) -> Result<Language, UnknownLanguage> {
-        Language::with_code(code).ok_or_else(|| UnknownLanguage { code: code.to_owned() })
-    }
+/// The visitor's choice, else what the browser asks for.
+pub fn language_of(request: &HttpRequest) -> Language {
+    let chosen = request.cookie(COOKIE).and_then(|cookie| Language::with_code(cookie.value()));
+    chosen.or_else(|| browser_language(request)).unwrap_or_default()
 }
 
 fn browser_language(request: &HttpRequest) -> Option<Language> {
@@ -87,53 +35,6 @@ fn browser_language(request: &HttpRequest) -> Option<Language> {
         Preference::Specific(tag) => Language::with_code(tag.primary_language()),
         Preference::Any => None,
     })
-}
-
-type Bundle = FluentBundle<FluentResource>;
-
-/// The texts of a feature in all languages.
-pub struct Texts {
-    bundles: [Bundle; 3],
-}
-
-impl Texts {
-    /// Fluent files in the order of [`Language::ALL`].
-    ///
-    /// # Panics
-    /// When a file is not Fluent, or has a name twice. Files are built in, so a test sees it.
-    pub fn new(files: [&str; 3]) -> Texts {
-        let mut languages = Language::ALL.into_iter();
-        let bundles = files.map(|file| {
-            let language = languages.next().unwrap_or_default();
-            let id = language.code().parse().expect("the codes of our languages are well formed");
-            let mut bundle = FluentBundle::new_concurrent(vec![id]);
-            // The marks are for mixed writing directions.
-            bundle.set_use_isolating(false);
-            let texts = FluentResource::try_new(file.to_owned()).expect("our texts are well formed");
-            bundle.add_resource(texts).expect("each text has a name of its own");
-            bundle
-        });
-        Texts { bundles }
-    }
-
-    fn find(&self, language: Language, key: &str, args: &FluentArgs<'_>) -> Option<String> {
-        let bundle = &self.bundles[language as usize];
-        let pattern = bundle.get_message(key)?.value()?;
-        // A missing argument is shown by its name.
-        Some(bundle.format_pattern(pattern, Some(args), &mut Vec::new()).into_owned())
-    }
-}
-
-/// Builds in the named Fluent files from the calling crate's `locales/{en,ru,uk}`, as a `LazyLock<Texts>`.
-#[macro_export]
-macro_rules! locales {
-    ($($file:literal),+) => {
-        std::sync::LazyLock::new(|| $crate::texts::Texts::new([
-            concat!($(include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/locales/en/", $file))),+),
-            concat!($(include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/locales/ru/", $file))),+),
-            concat!($(include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/locales/uk/", $file))),+),
-        ]))
-    };
 }
 
 /// Texts that all pages share.

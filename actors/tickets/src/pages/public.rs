@@ -22,7 +22,7 @@ use web::http_error::{HttpError, HttpResult};
 use web::page_layout::redirect;
 use web::routes::{GuardedRoute, get, post};
 use web::site::Site;
-use web::texts::Language;
+use web::texts::language_of;
 
 use super::asset;
 use crate::VenueTime;
@@ -88,7 +88,7 @@ struct PublicVisit {
 impl PublicVisit {
     /// Refuses unless the set-up allows public booking.
     async fn begin(server: Data<TicketServer>, request: &HttpRequest) -> Result<PublicVisit, HttpError> {
-        let l10n = crate::localizer(Language::of(request)).for_page();
+        let l10n = crate::localizer(language_of(request)).for_page();
         let programme = server.run(&l10n, |venue, _| Ok(venue.programme())).await?;
         if programme.setup.public_percent == 0 {
             return Err(HttpError::no_such_page());

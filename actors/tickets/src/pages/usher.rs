@@ -9,6 +9,7 @@ use serde_json::json;
 use tokio::time::{Instant, sleep};
 use uuid::Uuid;
 use web::body::Json;
+use web::camera::{self, SoughtCodes};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::texts::Localizer;
@@ -102,18 +103,12 @@ pub(super) struct FrameQuery {
     side: usize,
 }
 
-/// Finds the QR code in a picture. It is done here because most browsers cannot.
+/// Finds the QR code in a picture.
 pub(super) async fn frame(_: UsherPage, Query(FrameQuery { side }): Query<FrameQuery>, body: Payload) -> HttpResult {
     let pixels = match body.to_bytes_limited(FRAME_SIDE_MAX * FRAME_SIDE_MAX).await {
         Ok(Ok(pixels)) if side > 0 && side.checked_mul(side) == Some(pixels.len()) => pixels,
         _ => return Err(HttpError::bad_request(format!("A picture is a square of up to {FRAME_SIDE_MAX} pixels."))),
     };
-    let code = actix_web::web::block(move || find_qr_code(&pixels, side)).await.unwrap_or_default();
+    let code = camera::read_code(pixels.into(), side, SoughtCodes::Qr).await;
     Ok(HttpResponse::Ok().json(code))
-}
-
-fn find_qr_code(pixels: &[u8], side: usize) -> Option<String> {
-    let side = u32::try_from(side).ok()?;
-    let found = rxing::helpers::detect_in_luma(pixels.to_vec(), side, side, Some(rxing::BarcodeFormat::QR_CODE));
-    found.ok().map(|found| found.getText().to_owned())
 }

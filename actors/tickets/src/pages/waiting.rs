@@ -15,7 +15,7 @@ use web::forms::{FormData, text};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::redirect;
 use web::routes::{GuardedRoute, get, post};
-use web::texts::Language;
+use web::texts::language_of;
 
 use super::public::front::VenueFront;
 use super::public::html;
@@ -180,7 +180,7 @@ struct PlaceTemplate<'a> {
 }
 
 fn gone(request: &HttpRequest) -> HttpError {
-    HttpError::not_found(crate::localizer(Language::of(request)).tr("waiting-gone"))
+    HttpError::not_found(crate::localizer(language_of(request)).tr("waiting-gone"))
 }
 
 async fn find_guest(shop: &TicketShop, request: &HttpRequest, id: Uuid) -> Result<WaitingGuest, HttpError> {
@@ -213,7 +213,7 @@ async fn place(shop: Data<TicketShop>, request: HttpRequest, id: Path<Uuid>) -> 
 
 async fn leave(shop: Data<TicketShop>, request: HttpRequest, id: Path<Uuid>) -> HttpResult {
     let guest = find_guest(&shop, &request, *id).await?;
-    let l10n = crate::localizer(Language::of(&request));
+    let l10n = crate::localizer(language_of(&request));
     shop.leave_waiting_list(&guest, None).await.map_err(|error| error.http_error(&l10n))?;
     Ok(redirect(&guest_path(&guest)))
 }

@@ -182,7 +182,7 @@ impl BoxOfficeSession {
             }
             BoxOfficeEffect::Add(order, next) => {
                 self.ordering = Some(next);
-                Some(PluginEffect::Send(TillCommand::Scan { data: order.code(), quantity: None }))
+                Some(PluginEffect::Send(TillCommand::AddTickets(order)))
             }
             BoxOfficeEffect::Refund(found) => {
                 self.refunding = Some(found.sold.ticket.grant.id);
@@ -263,7 +263,7 @@ impl ScreenPlugin for BoxOfficeSession {
         answer: Result<TillReply, CommandFailure>,
     ) -> Option<ScreenEffect> {
         let ordered = self.ordering.take_if(|_| !is_asking(till, &answer));
-        let is_order = ordered.is_some() && matches!(command, TillCommand::Scan { .. }) && !host.awaits_answer();
+        let is_order = ordered.is_some() && matches!(command, TillCommand::AddTickets(_)) && !host.awaits_answer();
         if is_order && let Err(CommandFailure::Till(TillError::Refused { code, text, facts })) = &answer {
             let refusal = host.refusal_text(self.screen.language, code, text, facts);
             return self.screen.refuse(refusal).map(|_| ScreenEffect::Bell);

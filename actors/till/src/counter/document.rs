@@ -7,11 +7,10 @@ use devices::fiscal::{
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::receipt::off::OffBy;
-use domain::receipt::{Line, LineTraits, OpenReceipt, ReceiptKind};
+use domain::receipt::{Line, LineTraits, OpenReceipt, ReceiptKind, SEEN_ON_SLIP};
 use domain::tender::FiscalForm;
 use domain::vat::VatRate;
 
-use crate::paying::SEEN_ON_SLIP;
 use crate::till_state::TillState;
 use crate::till_status::SignedOn;
 

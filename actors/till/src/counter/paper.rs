@@ -17,10 +17,10 @@ use messages::v1::till::{OpenCheck, Printout, Slip, TerminalNotice, TillError, T
 use super::light::FiscalLight;
 use super::printing::{PrintQueue, PrintSubject, PrinterJob};
 use super::{Devices, device_error};
-use crate::receipt_text::{self, PrintContext, ShiftReport};
-use crate::store::{self, TillChanges};
+use crate::storage::store::{self, TillChanges};
 use crate::till_state::{TillState, read_error, refused};
 use crate::till_status::JournalRecord;
+use receipt_text::{PrintContext, ShiftReport};
 
 /// How many recent receipts are listed.
 const LISTED_RECEIPTS_MAX: u64 = 20;

@@ -14,7 +14,7 @@ use runtime::clock::Clock;
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::{Instant, timeout};
 
-use crate::store;
+use crate::storage::store;
 
 /// A printer that works is never this far behind a cashier.
 const JOBS_MAX: usize = 16;

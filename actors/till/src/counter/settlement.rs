@@ -7,7 +7,7 @@ use messages::v1::till::TerminalNotice;
 
 use super::Devices;
 use super::terminal::PATIENCE;
-use crate::store::TillChanges;
+use crate::storage::store::TillChanges;
 use crate::till_state::TillState;
 use crate::till_status::JournalRecord;
 

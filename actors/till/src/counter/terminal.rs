@@ -15,11 +15,11 @@ use messages::v1::till::{TerminalNotice, TillError, TillReply};
 use uuid::Uuid;
 
 use super::Devices;
-use crate::accounts::settled_without;
+use crate::payment::accounts::settled_without;
+use crate::payment::unsettled::require_free_terminal;
 use crate::settings::{SagaStep, TerminalFactory};
-use crate::store::TillChanges;
+use crate::storage::store::TillChanges;
 use crate::till_state::{TillState, refused};
-use crate::unsettled::require_free_terminal;
 
 /// How many times a silent terminal is asked for the outcome before a person must step in.
 const TRIES_MAX: u32 = 3;

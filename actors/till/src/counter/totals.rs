@@ -9,7 +9,7 @@ use domain::tender::TenderKind;
 use messages::v1::document::DeviceTotals;
 
 use super::Devices;
-use crate::store;
+use crate::storage::store;
 use crate::till_state::TillState;
 
 /// A terminal may have to ask its bank.

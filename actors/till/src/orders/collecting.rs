@@ -11,9 +11,9 @@ use messages::v1::till::{TillError, TillReply};
 use messages::v1::view::OrderAtTill;
 
 use super::own_order;
-use crate::draft::ReceiptDraft;
-use crate::goods::line_of;
-use crate::store::TillChanges;
+use crate::sale::draft::ReceiptDraft;
+use crate::sale::goods::line_of;
+use crate::storage::store::TillChanges;
 use crate::till::Till;
 use crate::till_state::{TillState, read_error, refused};
 

@@ -10,14 +10,14 @@ use domain::vat::VatRate;
 use messages::v1::till::{TillError, TillReply};
 
 use super::own_order;
-use crate::draft::ReceiptDraft;
-use crate::goods::money_line;
-use crate::receipt_text::MoneyLine;
-use crate::refunds::permit_cash;
-use crate::staff::noted_grants;
-use crate::store::TillChanges;
+use crate::returns::refunds::permit_cash;
+use crate::sale::draft::ReceiptDraft;
+use crate::sale::goods::money_line;
+use crate::shift::staff::noted_grants;
+use crate::storage::store::TillChanges;
 use crate::till::Till;
 use crate::till_state::{TillState, refused};
+use receipt_text::MoneyLine;
 
 impl Till {
     pub(super) async fn open_deposit(&mut self, order: CustomerOrder, amount: Money) -> Result<TillReply, TillError> {

@@ -12,8 +12,8 @@ use messages::v1::orders::NewOrderAtTill;
 use messages::v1::till::{Printout, TillError, TillReply};
 
 use super::shown;
-use crate::draft::ReceiptDraft;
-use crate::store::{ReceiptEnd, ReceiptOutcome, TillChanges};
+use crate::sale::draft::ReceiptDraft;
+use crate::storage::store::{ReceiptEnd, ReceiptOutcome, TillChanges};
 use crate::till::Till;
 use crate::till_state::{TillState, refused};
 

@@ -13,7 +13,7 @@ use messages::v1::till::OpenCheck;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use crate::deferred::{LinkedReceipt, UnsettledWork};
+use crate::sale::deferred::{LinkedReceipt, UnsettledWork};
 
 /// One entry of the electronic journal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -334,7 +334,7 @@ fn what_a_shop_keeps_no_longer_leaves_the_till_from_the_beginning() {
         // A clock that is a year ahead takes hours, not all.
         let ahead = Clock::by_hand(shop.clock.now() + TimeDelta::days(365)).trusted();
         for left in [vec![2, 3], vec![3], vec![3], vec![3]] {
-            till::old::let_go(&counter.database, ahead, chrono::Months::new(1)).await.expect("a database");
+            till::retention::let_go(&counter.database, ahead, chrono::Months::new(1)).await.expect("a database");
             assert_eq!(kept().await, left);
         }
     });

@@ -129,7 +129,7 @@ fn sales_are_printed_only_if_set_and_in_the_set_width_language_and_template() {
         counter.sale(&[("1", "BAG")], "7.00").await;
     });
     assert!(shop.printer.paper().is_empty());
-    let template = Some(format!("Corner shop\n{}", till::receipt_text::built_in("en")));
+    let template = Some(format!("Corner shop\n{}", receipt_text::built_in("en")));
     shop.set(&ReceiptText {
         print_sales: true,
         columns: 24,

@@ -4,7 +4,6 @@ use std::collections::VecDeque;
 
 use chrono::Utc;
 use devices::access::DeviceOptions;
-use devices::http::{self, DeviceRequest};
 use devices::terminal::adyen::crypto::{self, NexoKey};
 use devices::terminal::{TerminalOperation, adyen};
 use devices::web_client::JSON;
@@ -15,6 +14,7 @@ use tokio::time::Instant;
 
 use super::responses::{self, POI_ID, ReconciliationPeriod, failure, success};
 use crate::bank::{BankEvent, BankOperation, BankRequest, Cardholder};
+use crate::http::{self, DeviceRequest};
 use crate::web_server::json_response;
 use crate::web_terminal::{WebReply, WebTerminalMachine, WebTerminalState};
 

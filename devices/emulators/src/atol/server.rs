@@ -8,13 +8,13 @@ use std::time::Duration;
 use data_encoding::BASE64;
 use devices::fiscal::Login;
 use devices::fiscal::atol::tasks::REQUESTS;
-use devices::http::DeviceRequest;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
 use super::tasks;
 use crate::fault::{InjectedFault, LostHalf};
+use crate::http::DeviceRequest;
 use crate::register::CashRegister;
 use crate::register::handle::RegisterFrontEnd;
 use crate::web_server::json_response;

@@ -3,7 +3,6 @@
 //! The cloud answers a request for a document with an unfinished status, and shows the result when it is asked again.
 
 use chrono::{DateTime, Utc};
-use devices::http::{self, DeviceRequest};
 use devices::web_client::JSON;
 use domain::zone::Zone;
 use serde::Deserialize;
@@ -13,6 +12,7 @@ use uuid::Uuid;
 use super::cash_register::{CheckboxDocument, CheckboxKind, Draft, EmulatedShift, Refusal, SoftwareRegister};
 use super::{LICENCE, PIN, sale};
 use crate::fault::InjectedFault;
+use crate::http::{self, DeviceRequest};
 
 const SELLER: &str = "ТОВ \"Приклад\"";
 const ADDRESS: &str = "м. Київ, вул. Зразкова, 1";

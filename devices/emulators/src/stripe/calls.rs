@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use devices::http::DeviceRequest;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::objects::{EmulatedStripeError, StripeParameters};
+use crate::http::DeviceRequest;
 
 pub(super) const SECRET_KEY: &str = "sk_test_emulator";
 /// The answers for this many idempotency keys are remembered.

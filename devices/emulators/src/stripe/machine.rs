@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use devices::access::DeviceOptions;
-use devices::http::DeviceRequest;
 use devices::terminal::stripe;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -13,6 +12,7 @@ use super::calls::{IdempotentAnswer, IdempotentAnswers, SECRET_KEY, StripeReply,
 use super::objects::{self, EmulatedStripeError, KeptIntent, KeptRefund, READER, StripeParameters};
 use super::payments::EmulatedReaderAction;
 use crate::bank::{BankEvent, BankOperation};
+use crate::http::DeviceRequest;
 use crate::web_server::json_response;
 use crate::web_terminal::{WebReply, WebTerminalMachine, WebTerminalState};
 

@@ -6,7 +6,8 @@ use chrono::Utc;
 use devices::fiscal::FiscalDevice;
 use devices::fiscal::checkbox::{Checkbox, Edition};
 use devices::port::{self, BytePort, Connector};
-use devices::{http, web_client};
+use devices::web_client;
+use emulators::http;
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 

@@ -6,10 +6,10 @@ use std::time::Duration;
 
 use devices::fiscal::atol::{Atol, AtolTiming, PASSWORD, TIME_ZONE, USER};
 use devices::fiscal::{FiscalDevice, FiscalError, FiscalKind, FiscalReceipt, FiscalSettings, LineMark, Login};
-use devices::http::{self, ParseProgress};
 use devices::port::{self, BytePort, Connector};
 use emulators::atol::{AtolHandle, EmulatorSettings};
 use emulators::fault::InjectedFault;
+use emulators::http::{self, ParseProgress};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::watch;
 use uuid::Uuid;
@@ -35,10 +35,8 @@ async fn raw(emulator: &AtolHandle, head: &str, body: &str) -> (u16, String) {
     port.write_all(request.as_bytes()).await.expect("it listens");
     let mut answer = Vec::new();
     port.read_to_end(&mut answer).await.expect("it answers");
-    match http::read_response(&answer, true, 1 << 16) {
-        ParseProgress::Whole(response) => (response.status, String::from_utf8_lossy(&response.body).into_owned()),
-        other => panic!("{other:?}"),
-    }
+    let response = http::split_response(&answer).expect("a whole answer");
+    (response.status, String::from_utf8_lossy(response.body).into_owned())
 }
 
 async fn result(emulator: &AtolHandle, id: &str) -> serde_json::Value {

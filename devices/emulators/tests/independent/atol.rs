@@ -11,13 +11,13 @@ use devices::fiscal::{
     FiscalDevice, FiscalKind, FiscalLine, FiscalPayments, FiscalReceipt, FiscalSettings, FiscalSubject, LineDetails,
     LineMark, MarkedUnit, PaymentMethod,
 };
-use devices::http::{self, ParseProgress};
 use devices::port::{self, BytePort, Connector};
 use domain::money::Money;
 use domain::quantity::{Quantity, Unit};
 use domain::receipt::fiscal::{Buyer, CorrectionBasis, SalePermit};
 use domain::vat::VatRate;
 use emulators::atol::{AtolHandle, EmulatorSettings};
+use emulators::http::{self, ParseProgress};
 use serde_json::Value;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 

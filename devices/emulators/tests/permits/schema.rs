@@ -4,12 +4,12 @@ use std::path::Path;
 use std::process::Command;
 use std::sync::{Arc, Mutex};
 
-use devices::http::{self, ParseProgress};
 use devices::permits::PermitAnswer;
 use devices::port::{self, BytePort, Connector};
 use devices::web_client::BODY_BYTES_MAX;
 use domain::marking::{UnitStanding, UnitStatus};
 use domain::money::Money;
+use emulators::http::{self, ParseProgress};
 use emulators::permits::{PermitsHandle, SystemMode, UnitState};
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -43,11 +43,9 @@ fn recording(module: &PermitsHandle, exchanges: Arc<Mutex<Vec<Value>>>) -> Conne
 
 fn exchange(sent: &[u8], received: &[u8]) -> Value {
     let ParseProgress::Whole(request) = http::read_request(sent, BODY_BYTES_MAX) else { panic!("no request") };
-    let ParseProgress::Whole(response) = http::read_response(received, true, BODY_BYTES_MAX) else {
-        panic!("no response")
-    };
+    let response = http::split_response(received).expect("a response");
     let text = |body| String::from_utf8_lossy(body).into_owned();
-    json!({ "path": request.path, "request": text(request.body), "answer": text(&response.body) })
+    json!({ "path": request.path, "request": text(request.body), "answer": text(response.body) })
 }
 
 #[tokio::test]

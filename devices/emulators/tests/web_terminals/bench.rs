@@ -4,7 +4,6 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 
 use devices::access::{DeviceAccess, DeviceOptions};
-use devices::http::{self, ParseProgress};
 use devices::port::{self, BytePort, Connector};
 use devices::terminal::{
     BankApproval, CancelSignal, PaymentTerminal, TerminalError, TerminalOperation, TerminalProtocol, TerminalRequest,
@@ -12,6 +11,7 @@ use devices::terminal::{
 };
 use devices::web_client::{BODY_BYTES_MAX, JSON};
 use domain::money::Money;
+use emulators::http::{self, ParseProgress};
 use emulators::terminal::SimulatedTerminal;
 use serde::Serialize;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, DuplexStream};
@@ -118,8 +118,8 @@ async fn relay(mut host: DuplexStream, terminal: Connector, line: Arc<Mutex<Line
     passes()?;
 
     let ParseProgress::Whole(request) = http::read_request(&sent, BODY_BYTES_MAX) else { return None };
-    let ParseProgress::Whole(response) = http::read_response(&answered, true, BODY_BYTES_MAX) else { return None };
-    let mut body = String::from_utf8_lossy(&response.body).into_owned();
+    let response = http::split_response(&answered)?;
+    let mut body = String::from_utf8_lossy(response.body).into_owned();
     {
         let mut line = line.lock().unwrap();
         line.exchanges.push(Exchange {

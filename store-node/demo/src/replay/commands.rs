@@ -21,7 +21,10 @@ impl Runner {
             ScriptAction::OpenShift { operator, pin, float } => {
                 TillCommand::OpenShift { operator: operator.clone(), pin: pin.clone(), float: *float }
             }
-            ScriptAction::Scan { data } => TillCommand::Scan { data: data.clone(), quantity: None },
+            ScriptAction::Scan { data } => match super::compat::ticket_order(data) {
+                Some(order) => TillCommand::AddTickets(order),
+                None => TillCommand::Scan { data: data.clone(), quantity: None },
+            },
             ScriptAction::Sell { code, name, quantity, price, vat } => {
                 let item = match (code, name) {
                     (Some(code), _) => ItemChoice::Code(code.clone()),

@@ -117,7 +117,10 @@ impl ChecksParticipant {
             ReceiptHook::Ended(ended) if ended.is_closed() => EndClaim::Closed(Box::new(ended.receipt.clone())),
             ReceiptHook::Ended(ended) => EndClaim::Cancelled(ended.receipt.uid),
             ReceiptHook::Unknown(receipt) => EndClaim::Unknown(receipt),
-            ReceiptHook::Adding { .. } | ReceiptHook::Changed | ReceiptHook::Pinned => {
+            ReceiptHook::TicketsOrdered(_)
+            | ReceiptHook::Adding { .. }
+            | ReceiptHook::Changed
+            | ReceiptHook::Pinned => {
                 return Ok(Vec::new());
             }
         };

@@ -21,13 +21,13 @@ use link::uplink::{Uplink, UplinkSettings};
 use messages::v1::catalogue::DATASETS;
 use messages::v1::view::TillView;
 use migrations::TillMigrator;
+use receipt_text::money_in;
 use restaurant::tree::TillDesk;
 use runtime::clock::ClockGuard;
 use runtime::node::{ChildRef, Tree};
 use runtime::spec::{ChildSpec, Overflow, Strategy};
 use tickets::office::BoxOfficeHandle;
 use till::catalogue::Catalogue;
-use till::receipt_text::money_in;
 use till::{ParticipantFactory, Till, TillCopies, TillPorts, TillRestore, ViewSender};
 use tokio::sync::watch;
 use web::texts::Language;
@@ -176,7 +176,7 @@ impl TillTree {
 
     fn add_retention(&mut self) {
         let Some(months) = self.parts.kept else { return };
-        let retention = till::old::retention(self.database.clone(), self.parts.clock.clone(), months);
+        let retention = till::retention::task(self.database.clone(), self.parts.clock.clone(), months);
         self.tree.group("database", Strategy::OneForOne).child(retention);
     }
 

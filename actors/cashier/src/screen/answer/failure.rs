@@ -109,8 +109,6 @@ fn failure_code(failure: &CommandFailure) -> &str {
 /// Returns the code of the goods that was scanned or keyed for `command`.
 fn entered_code(command: &TillCommand) -> Option<String> {
     match command {
-        // A product's screen sends its orders as JSON, which means nothing to the cashier.
-        TillCommand::Scan { data, .. } if data.contains(":{\"") => None,
         TillCommand::Scan { data, .. }
         | TillCommand::Weigh { data, .. }
         | TillCommand::CheckPrice { data }

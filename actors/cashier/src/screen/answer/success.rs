@@ -58,6 +58,7 @@ impl Screen {
 
             TillCommand::Scan { .. } if reply.promotion.is_some() => self.finish_form(Notice::Plain("done-code")),
             TillCommand::Scan { .. }
+            | TillCommand::AddTickets(_)
             | TillCommand::Weigh { .. }
             | TillCommand::Sell { .. }
             | TillCommand::RepeatLast

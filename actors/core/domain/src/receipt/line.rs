@@ -194,6 +194,30 @@ pub struct NewLine {
 }
 
 impl NewLine {
+    /// Makes a line with a manually entered price.
+    pub fn entered(
+        code: ItemCode,
+        name: String,
+        price: impl Into<Price>,
+        quantity: Quantity,
+        vat_rate: VatRate,
+    ) -> NewLine {
+        NewLine {
+            code,
+            name,
+            price: price.into(),
+            quantity,
+            off: Vec::new(),
+            amount: None,
+            vat_rate,
+            vat: None,
+            taxes: Vec::new(),
+            source: LineSource::OpenPrice,
+            of_line: None,
+            traits: LineTraits::default(),
+        }
+    }
+
     /// Makes `amount` the sum of the line, which no cashier, discount or promotion can then change. The quantity
     /// must be above zero, and it and the price within the limits.
     pub fn set_lawful_price(&mut self, amount: Money) {

@@ -11,6 +11,9 @@ use crate::rounding::CashRounding;
 use crate::sale_error::SaleError;
 use crate::tender::TenderKind;
 
+/// This begins the reference of a payment that a supervisor settled. The bank does not know that reference.
+pub const SEEN_ON_SLIP: &str = "seen by a supervisor: ";
+
 impl PendingPayment {
     /// Whether `tender` is what was requested, with the terminal's approval. A bank may approve a part of a payment.
     fn answered_by(&self, tender: &Tender) -> bool {

@@ -1,5 +1,7 @@
 //! A closed receipt as it travels from the till to the head office, and as results and exports show it.
 
+pub mod ending;
+
 use std::borrow::Cow;
 
 use chrono::{DateTime, FixedOffset, NaiveDate};

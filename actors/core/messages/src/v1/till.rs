@@ -3,6 +3,7 @@
 mod prompt;
 mod self_service;
 mod shift_end;
+mod tickets;
 
 use std::time::Duration;
 
@@ -27,6 +28,7 @@ use serde::{Deserialize, Serialize};
 pub use self::prompt::{PromptAnswer, TillPrompt};
 pub use self::self_service::{AttendantTask, SelfServiceCommand};
 pub use self::shift_end::{CountedCash, OpenCheck};
+pub use self::tickets::TicketOrder;
 use super::catalogue::Unit;
 use super::document::{CashKind, ShiftTotals};
 use super::orders::CustomerOrderCommand;
@@ -282,6 +284,8 @@ pub enum TillCommand {
     Train {
         on: bool,
     },
+    /// Only the till of a venue takes it.
+    AddTickets(TicketOrder),
 }
 
 /// A document that is not fiscal.

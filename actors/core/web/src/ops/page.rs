@@ -14,7 +14,7 @@ use crate::menu::{MenuGroup, MenuItem};
 use crate::page::AppState;
 use crate::rights::OperateNode;
 use crate::site::{Pages, Site};
-use crate::texts::{Language, Localizer, Texts};
+use crate::texts::{Localizer, Texts, language_of};
 use runtime::dead_letters::DeadLetter;
 use runtime::node::{ChildView, Node};
 use runtime::stats::ActorStatus;
@@ -126,7 +126,7 @@ pub(super) async fn show(request: HttpRequest, state: web::Data<OpsState>) -> Ht
 /// The page; after an order that does not exist, or to an unknown actor, `refused` names it.
 pub(super) async fn render(request: &HttpRequest, state: &OpsState, refused: Option<String>) -> HttpResponse {
     let Some(tree) = state.node.inspect().await else { return gone() };
-    let l10n = Localizer::new(&TEXTS, Language::of(request)).for_page();
+    let l10n = Localizer::new(&TEXTS, language_of(request)).for_page();
     let page = OpsPage {
         l10n,
         refusal: refused.map(|order| l10n.tr_with("ops-no-such-order", [("order", order.into())])),
@@ -143,7 +143,7 @@ pub(super) async fn render(request: &HttpRequest, state: &OpsState, refused: Opt
 
 /// The sign-in form; `is_refused` after a wrong token.
 pub(super) fn sign_in(request: &HttpRequest, is_refused: bool) -> HttpResponse {
-    html(HttpResponse::Unauthorized(), &SignInPage { l10n: Localizer::new(&TEXTS, Language::of(request)), is_refused })
+    html(HttpResponse::Unauthorized(), &SignInPage { l10n: Localizer::new(&TEXTS, language_of(request)), is_refused })
 }
 
 pub(super) async fn style() -> HttpResponse {

@@ -19,7 +19,7 @@ use web::forms::lenient::{Lenient, parsed};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::redirect;
 use web::routes::{GuardedRoute, get, post};
-use web::texts::{Language, Localizer};
+use web::texts::{Localizer, language_of};
 
 use self::basket::{GuestBasket, PORTIONS_MAX};
 use crate::menu::Dish;
@@ -90,7 +90,7 @@ impl GuestVisit {
         request: &HttpRequest,
         path: &TableCodePath,
     ) -> Result<Option<GuestVisit>, HttpError> {
-        let l10n = crate::localizer(Language::of(request));
+        let l10n = crate::localizer(language_of(request));
         let front = match office.storefront(&path.store).await {
             Err(OnlineError::NoRestaurant) => return Ok(None),
             found => found.map_err(|error| error.refusal(&l10n))?,

@@ -11,7 +11,7 @@ use web::body::FormBody;
 use web::forms::{ACTION, FormData, text, texts};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::redirect;
-use web::texts::Language;
+use web::texts::language_of;
 use web::throttle::Throttle;
 
 use super::ordering::next_page;
@@ -39,7 +39,7 @@ impl PurchaseVisit {
             Ok(id) => shop.purchase(id).await,
             Err(_) => Err(ShopRefusal::NoPurchase.into()),
         };
-        let purchase = found.map_err(|error| error.http_error(&crate::localizer(Language::of(request))))?;
+        let purchase = found.map_err(|error| error.http_error(&crate::localizer(language_of(request))))?;
         Ok(PurchaseVisit { visit: ShopVisit::of_store(shop, request, &purchase.store).await?, purchase })
     }
 

@@ -18,7 +18,7 @@ use web::http_error::{HttpError, HttpResult};
 use web::page_layout::redirect;
 use web::routes::GuardedRoute;
 use web::site::Site;
-use web::texts::Language;
+use web::texts::{Language, language_of};
 
 use super::assets;
 use super::paths::{ROOT, names_store, order_path, shop_path, store_code};
@@ -87,7 +87,7 @@ fn bare_frame(request: &HttpRequest) -> ShopFrame {
 /// Returns the frame of a page that belongs to no venue.
 pub(super) fn chain_front(request: &HttpRequest) -> VenueFront {
     VenueFront {
-        l10n: crate::localizer(Language::of(request)).for_page(),
+        l10n: crate::localizer(language_of(request)).for_page(),
         name: request.app_data::<Data<Site>>().map(|site| site.title()).unwrap_or_default(),
         address: String::new(),
         currency: None,
@@ -122,7 +122,7 @@ impl ShopVisit {
         request: &HttpRequest,
         store: &str,
     ) -> Result<ShopVisit, HttpError> {
-        let l10n = crate::localizer(Language::of(request)).for_page();
+        let l10n = crate::localizer(language_of(request)).for_page();
         let active = shop.settings.current().await.map_err(|error| ShopError::from(error).http_error(&l10n))?;
         let directory = shop.clock.directory();
         let contact = active.settings.contact.clone();

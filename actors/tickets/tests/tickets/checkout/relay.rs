@@ -3,8 +3,8 @@
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex};
 
-use devices::http::{self, ParseProgress};
 use devices::web_client::BODY_BYTES_MAX;
+use emulators::http::{self, ParseProgress};
 use serde::Serialize;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
@@ -64,7 +64,7 @@ impl Relay {
             let asked = asked.await?;
             let answered = self.answer(&mut server, &asked).await?;
             let ParseProgress::Whole(request) = http::read_request(&asked, BODY_BYTES_MAX) else { return None };
-            let ParseProgress::Whole(response) = http::read_response(&answered, false, BODY_BYTES_MAX) else {
+            let Some(response) = http::split_response(&answered) else {
                 return None;
             };
             self.traffic.lock().unwrap().exchanges.push(Exchange {
@@ -72,7 +72,7 @@ impl Relay {
                 path: request.path.to_owned(),
                 request: String::from_utf8_lossy(request.body).into_owned(),
                 status: response.status,
-                response: String::from_utf8_lossy(&response.body).into_owned(),
+                response: String::from_utf8_lossy(response.body).into_owned(),
             });
             client.write_all(&answered).await.ok()?;
         }
@@ -83,7 +83,7 @@ impl Relay {
             return Some(format!("HTTP/1.1 {status}\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n").into());
         }
         server.write_all(request).await.ok()?;
-        read_while(server, |bytes| http::read_response(bytes, false, BODY_BYTES_MAX) == ParseProgress::Part).await
+        read_while(server, |bytes| http::split_response(bytes).is_none()).await
     }
 
     pub(super) fn answer_next(&self, statuses: &[&'static str]) {

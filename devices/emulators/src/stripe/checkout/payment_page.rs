@@ -1,11 +1,10 @@
 //! The page on which a buyer pays. It asks for no card, and says that it is a simulation.
 
-use devices::http::DeviceRequest;
-
 use super::CheckoutEmulator;
 use super::ledger::{CheckoutStage, KeptCheckout};
 use super::server::CheckoutResponse;
 use crate::control::escaped;
+use crate::http::DeviceRequest;
 
 pub(super) const PAGES: &str = "/pay/";
 const STYLE_FILE: &str = "style.css";

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use devices::checkout::ProviderRefundState;
-use devices::http::DeviceRequest;
 use devices::port::BytePort;
 use devices::web_client::JSON;
 use serde_json::{Value, json};
@@ -15,6 +14,7 @@ use super::payment_page::PAGES;
 use super::{Account, CheckoutControlError, CheckoutEmulator, EmulatedCharge};
 use crate::control::{self, ControlError, Controllable};
 use crate::fault::InjectedFault;
+use crate::http::DeviceRequest;
 use crate::listen::Emulated;
 use crate::stripe::calls::StripeReply;
 use crate::web_server;

@@ -14,7 +14,7 @@ use web::address::with_query;
 use web::components::dotted;
 use web::forms::lenient::Lenient;
 use web::http_error::{HttpError, HttpResult};
-use web::texts::{Language, Localizer};
+use web::texts::{Localizer, language_of};
 
 use super::basket::{PORTIONS_MAX, line_key};
 use super::{GuestInput, GuestVisit};
@@ -93,7 +93,7 @@ impl GuestFrame<'_> {
 }
 
 pub(super) fn unknown_code(request: &HttpRequest) -> HttpResult {
-    let l10n = &crate::localizer(Language::of(request));
+    let l10n = &crate::localizer(language_of(request));
     let refusal = Some(HttpError::not_found(l10n.tr("guest-unknown-code")));
     GuestFrame { l10n, restaurant: &l10n.tr("menu-title"), place: String::new(), refusal, body: String::new() }
         .respond()

@@ -1,0 +1,144 @@
+//! Prices the open sale of an exchange together with the goods that the customer keeps, and its return with it.
+
+use domain::promotion::{Basket, PromotionOutcome, PromotionShare};
+use domain::quantity::Quantity;
+use domain::receipt::off::OffBy;
+use domain::receipt::{Discount, DiscountBy, NewLine, OpenReceipt, ReceiptEvent, ReceiptInput, ReceiptOpening};
+use domain::returns::{self, CarriedDiscount, NewGoods};
+use domain::sale_error::SaleError;
+use messages::v1::till::TillError;
+
+use super::SalePricing;
+use super::returns::{has_tickets, reprices, sold_basket};
+use crate::returns::AS_PAID;
+use crate::returns::exchange::count_unrounded;
+use crate::returns::finding::sale;
+use crate::returns::refunds::require_returnable;
+use crate::sale::deferred::LinkedReceipt;
+use crate::sale::draft::ReceiptDraft;
+use crate::sale::promotion_state::ExchangedSale;
+use crate::storage::wire::sold;
+use crate::till::Till;
+use crate::till_state::{TillState, refused};
+
+impl Till {
+    /// Reads the sale whose goods the open one takes in exchange, unless that is done.
+    pub(super) async fn load_exchanged(&mut self) -> Result<(), TillError> {
+        let waiting = self.till_state.exchange_return().map(|draft| draft.receipt);
+        let Some((of, waiting)) = waiting.and_then(|waiting| Some((waiting.opening().of?, waiting))) else {
+            self.promoting.exchanged = None;
+            return Ok(());
+        };
+        if self.promoting.exchanged.is_some() {
+            return Ok(());
+        }
+
+        let found = sale(&self.till_state, of).await?;
+        require_returnable(Some(&waiting), &found)?;
+        if has_tickets(&found.receipt) {
+            return Ok(());
+        }
+        let requested: Vec<(u32, Quantity)> =
+            waiting.live_lines().filter_map(|line| Some((line.of_line?, line.quantity))).collect();
+        self.promoting.exchanged = Some(Box::new(ExchangedSale {
+            returning: returns::by_line(&mut sold(&found), &requested).map_err(refused)?,
+            basket: sold_basket(&self.till_state, &found, waiting.opening()).await?,
+            reprices: reprices(&self.till_state, &found.receipt),
+        }));
+        Ok(())
+    }
+
+    /// Returns `None` unless the sale is part of an exchange against a receipt. `own` is what it gets by itself.
+    pub(super) fn price_exchange(
+        &self,
+        sale: &OpenReceipt,
+        basket: &Basket,
+        own: &PromotionOutcome,
+    ) -> Result<Option<SalePricing>, TillError> {
+        let (Some(exchanged), Some(waiting)) = (&self.promoting.exchanged, self.till_state.exchange_return()) else {
+            return Ok(None);
+        };
+        let rules = self.rules();
+        let new = NewGoods { receipt: sale, basket, rules: &rules, outcome: own };
+        let price =
+            exchanged.basket.price_exchange(exchanged.returning.clone(), new, exchanged.reprices).map_err(refused)?;
+
+        let mut outcome = own.clone();
+        for &CarriedDiscount { line, by, amount } in &price.carried {
+            if let OffBy::Promotion(promotion) = by {
+                let name = rules.promotions.iter().find(|known| known.id == promotion).map(|known| known.name.as_str());
+                outcome.grant(PromotionShare { line, promotion, amount }, name);
+            }
+        }
+        let mut draft = ReceiptDraft { receipt: sale.clone(), records: Vec::new() };
+        draft.decide(&ReceiptInput::Promote(outcome.shares)).map_err(refused)?;
+        carry_by_hand(&mut draft, waiting.receipt.opening(), &price.carried).map_err(refused)?;
+
+        let repriced = with_lines(&self.till_state, &waiting, price.returning).map_err(refused)?;
+        if repriced.records != waiting.records {
+            draft.records.push(LinkedReceipt::record(&repriced, AS_PAID)?);
+        }
+        Ok(Some(SalePricing { draft, credit: repriced.receipt.due(), considered: outcome.considered }))
+    }
+}
+
+/// Gives the lines of `sale` the cashier's discounts that they take over, and removes those that they no longer do. A
+/// discount that this cashier gives a line stands in place of it. `returned` is the opening of the return.
+pub(crate) fn carry_by_hand(
+    sale: &mut ReceiptDraft,
+    returned: &ReceiptOpening,
+    carried: &[CarriedDiscount],
+) -> Result<(), SaleError> {
+    let reason = format!("exchange {}", returned.of_number.as_deref().unwrap_or_default());
+    let wanted: Vec<Discount> = carried
+        .iter()
+        .filter(|carried| carried.by == OffBy::Hand)
+        .map(|carried| Discount {
+            line: Some(carried.line),
+            by: DiscountBy::Amount(carried.amount),
+            reason: reason.clone(),
+        })
+        .collect();
+
+    for given in sale.receipt.discounts().to_vec() {
+        if given.reason == reason && given.line.is_some() && !wanted.contains(&given) {
+            sale.decide(&ReceiptInput::RemoveDiscount { line: given.line })?;
+        }
+    }
+    for discount in wanted {
+        if sale.receipt.discounts().iter().all(|given| given.line != discount.line) {
+            match sale.decide(&ReceiptInput::Discount(discount)) {
+                // This cashier's own discounts have left no room for it.
+                Ok(()) | Err(SaleError::DiscountTooLarge | SaleError::TooManyDiscounts) => {}
+                Err(error) => return Err(error),
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Makes the waiting return again with the same goods at other sums. What it does to points stays as it was decided.
+fn with_lines(till_state: &TillState, waiting: &ReceiptDraft, lines: Vec<NewLine>) -> Result<ReceiptDraft, SaleError> {
+    let mut draft = ReceiptDraft::open(waiting.receipt.opening().clone());
+    let mut lines = Some(lines);
+    for event in waiting.records.iter().filter_map(|record| record.event()).skip(1) {
+        match event {
+            ReceiptEvent::LinesAdded { .. } => {
+                draft.decide(&ReceiptInput::Add(lines.take().unwrap_or_default()))?;
+            }
+            ReceiptEvent::Tendered(tender) => {
+                let mut tender = tender.clone();
+                tender.amount = tender.amount.min(draft.receipt.due());
+                draft.decide(&ReceiptInput::Tender { tender, rounding: None })?;
+            }
+            // These follow from the lines and the tenders.
+            ReceiptEvent::Claimed { .. }
+            | ReceiptEvent::Rounded { .. }
+            | ReceiptEvent::TaxesSettled { .. }
+            | ReceiptEvent::Paid { .. } => {}
+            other => draft.note(other.clone()),
+        }
+    }
+    count_unrounded(till_state, &mut draft)?;
+    Ok(draft)
+}
