@@ -15,7 +15,6 @@ use devices::scale::polling::{PollProtocol, PollStep};
 use devices::scale::{cas, massa_100, mettler_8217, pos2};
 use devices::scanner::line::CodeSplitter;
 use devices::terminal::zvt::{codec as zvt, report};
-use emulators::http::{self, ParseProgress};
 use peak_alloc::PeakAlloc;
 
 #[global_allocator]
@@ -30,8 +29,6 @@ const KEPT: &[(&str, u64)] = &[];
 const INPUT_BYTES_MAX: usize = 4_096;
 const FRAMES_MAX: u64 = 4;
 const DAMAGES_MAX: u64 = 6;
-/// Small enough that a body can be too long.
-const HTTP_BODY_BYTES_MAX: usize = 1_024;
 /// As a port hands them out.
 const PIECE_BYTES_MAX: usize = 64;
 /// A buffer that grows is twice as large as what it holds, and there are two of them while it is moved.
@@ -81,14 +78,6 @@ const ALL: &[Fuzzed] = &[
                 }
             })
         },
-    },
-    Fuzzed {
-        name: "http, a request",
-        frames: &["POST /api/v2/requests HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\n{}", "GET / HTTP/1.1\r\n\r\n"],
-        frame_bytes: INPUT_BYTES_MAX,
-        is_stream: true,
-        value_factor: 0,
-        decode: |pieces| message(pieces, |kept| is_whole(&http::read_request(kept, HTTP_BODY_BYTES_MAX))),
     },
     Fuzzed {
         name: "atol",
@@ -246,28 +235,6 @@ fn count(pieces: &mut dyn Iterator<Item = &[u8]>, mut take: impl FnMut(&[u8], &m
         });
     }
     found
-}
-
-/// Messages that follow one another without a gap; none: more is needed.
-fn message(pieces: &mut dyn Iterator<Item = &[u8]>, read: fn(&[u8]) -> Option<bool>) -> usize {
-    let mut kept = Vec::new();
-    count(pieces, |piece, found| {
-        kept.extend_from_slice(piece);
-        if let Some(is_whole) = read(&kept) {
-            kept.clear();
-            if is_whole {
-                found();
-            }
-        }
-    })
-}
-
-fn is_whole<T>(read: &ParseProgress<T>) -> Option<bool> {
-    match read {
-        ParseProgress::Whole(_) => Some(true),
-        ParseProgress::Noise => Some(false),
-        ParseProgress::Part => None,
-    }
 }
 
 fn talk<D: PollProtocol>(pieces: &mut dyn Iterator<Item = &[u8]>) -> usize {

@@ -59,7 +59,9 @@ def read_crates() -> list[Crate]:
 
 def feature_module(crate: Crate) -> str | None:
     """Returns the name of the crate's module in tests/by_feature.rs, if it has one."""
-    found = re.search(rf'"\.\./{crate.folder}/tests/(\w+)/main\.rs"', Path("tests/by_feature.rs").read_text())
+    # A product's screens are tested with the product.
+    folder = crate.folder.parent if crate.folder.name == "screens" else crate.folder
+    found = re.search(rf'"\.\./{folder}/tests/(\w+)/main\.rs"', Path("tests/by_feature.rs").read_text())
     return found[1] if found else None
 
 

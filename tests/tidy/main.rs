@@ -352,7 +352,7 @@ fn only_the_clock_knows_the_zone_of_the_machine() {
 fn no_database_behind_a_screen() {
     none(lines(
         |source| {
-            ["/tui/", "/tui.rs", "actors/cashier/"].iter().any(|place| source.path.contains(place))
+            ["/tui/", "/screens/src/", "actors/cashier/"].iter().any(|place| source.path.contains(place))
                 || source.path.starts_with("actors/core/web/")
         },
         |line| line.code.contains("sea_orm"),

@@ -42,9 +42,11 @@ const FRAME: &[&str] = &[
 /// Stands for every feature in the lists below.
 const FEATURE: &str = "features";
 /// Features that drive devices.
-const WITH_DEVICES: &[&str] = &["till", "scales", "print"];
+const WITH_DEVICES: &[&str] = &["till", "scales", "print", "tickets"];
 /// Features that have a screen at the till. They may drive devices too.
-const WITH_SCREENS: &[&str] = &["cashier", "restaurant", "tickets"];
+const WITH_SCREENS: &[&str] = &["cashier", "restaurant_screens", "ticket_screens"];
+/// A part of a product may use the crate that has the product's model.
+const PARTS: &[(&str, &str)] = &[("restaurant_screens", "restaurant"), ("ticket_screens", "tickets")];
 
 fn layer(name: &str) -> &str {
     if FRAME.contains(&name) { name } else { FEATURE }
@@ -198,7 +200,8 @@ fn dependencies_run_down() {
         let in_tests = manifest.uses("dev-dependencies").into_iter().filter(|used| used != "harness");
         for used in in_tests.chain(manifest.uses("dependencies")).chain(manifest.uses("build-dependencies")) {
             let ours = manifests.iter().any(|other| other.name == used);
-            if ours && !allowed.contains(&layer(&used)) {
+            let is_own_model = PARTS.contains(&(manifest.name.as_str(), used.as_str()));
+            if ours && !is_own_model && !allowed.contains(&layer(&used)) {
                 findings.push(format!(
                     "{}: {} may not use {used}; share a message, or move what both need down to domain or messages",
                     manifest.place_of(&used),
@@ -208,6 +211,25 @@ fn dependencies_run_down() {
         }
     }
     none(findings);
+}
+
+#[test]
+fn the_head_office_needs_no_screen_and_no_till() {
+    let manifests = manifests();
+    let mut needed = vec!["hq-node".to_owned()];
+    let mut next = 0;
+    while let Some(name) = needed.get(next) {
+        let used = manifests
+            .iter()
+            .filter(|manifest| manifest.name == *name)
+            .flat_map(|manifest| manifest.uses("dependencies"));
+        let new = Vec::from_iter(used.filter(|used| !needed.contains(used)));
+        needed.extend(new);
+        next += 1;
+    }
+    assert!(needed.iter().any(|name| name == "domain"));
+    needed.retain(|name| ["till", "tui"].contains(&name.as_str()));
+    none(needed.iter().map(|name| format!("hq-node/Cargo.toml: it needs {name}; move what it uses into the core")));
 }
 
 #[test]

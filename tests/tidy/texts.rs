@@ -10,8 +10,6 @@ use super::source::root;
 
 const LANGUAGES: [&str; 3] = ["en", "ru", "uk"];
 const KIT: &str = "actors/core/web";
-/// Only the module `tui` of their feature loads these files.
-const SCREEN_FILES: [&str; 2] = ["waiter.ftl", "box_office.ftl"];
 
 /// Texts by name, with the arguments that each takes.
 type Texts = BTreeMap<String, BTreeSet<String>>;
@@ -91,18 +89,14 @@ fn every_text_that_is_named_is_written() {
     let of_kit = known(KIT);
     let mut findings = Vec::new();
     for folder in crates_with_texts() {
-        let of_screen = known(&folder);
-        let mut other_files = files_of(&folder, LANGUAGES[0]);
-        other_files.retain(|file| !SCREEN_FILES.iter().any(|name| file.ends_with(name)));
-        let of_others: BTreeSet<String> = other_files.iter().flat_map(|file| read(file).into_keys()).collect();
-        let screen_folders = ["src/tui", "templates/touch"].map(|part| root().join(&folder).join(part));
+        let mut own = known(&folder);
+        // A product's screens use its words too.
+        own.extend(folder.strip_suffix("/screens").map(known).unwrap_or_default());
         let mut files = Vec::new();
         sources_below(&root().join(&folder).join("src"), &mut files);
         sources_below(&root().join(&folder).join("templates"), &mut files);
         for file in files {
             let text = fs::read_to_string(&file).expect("a source");
-            let is_of_screen = screen_folders.iter().any(|screen| file.with_extension("").starts_with(screen));
-            let own = if is_of_screen { &of_screen } else { &of_others };
             let before_tests = text.split("#[cfg(test)]").next().unwrap_or_default();
             for call in [".tr(\"", ".tr_with(\""] {
                 for (name, _) in before_tests.split(call).skip(1).filter_map(|rest| rest.split_once('"')) {

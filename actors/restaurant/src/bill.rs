@@ -30,7 +30,7 @@ pub struct SummaryRow {
 }
 
 /// The first shares get the odd pennies.
-pub(crate) fn equal_shares(sum: Money, count: usize) -> Vec<Money> {
+pub fn equal_shares(sum: Money, count: usize) -> Vec<Money> {
     spread(sum, &vec![Money::from_minor(1); count])
 }
 

@@ -62,7 +62,7 @@ impl OrderLine {
     }
 
     /// Counts the portions of which the kitchen lacks anything.
-    pub(crate) fn unsent(&self) -> u32 {
+    pub fn unsent(&self) -> u32 {
         if self.sent < self.count { self.count - self.sent } else { self.next_course().map_or(0, |_| self.count) }
     }
 

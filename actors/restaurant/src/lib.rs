@@ -44,7 +44,6 @@ pub mod setup;
 mod store;
 mod till_contacts;
 pub mod tree;
-pub mod tui;
 pub mod view;
 mod wire;
 

@@ -127,12 +127,12 @@ impl OrderHead {
         self.online.as_ref().is_some_and(|label| label.is_prepaid)
     }
 
-    pub(crate) fn sits_at(&self, table: &str) -> bool {
+    pub fn sits_at(&self, table: &str) -> bool {
         self.table.iter().chain(&self.joined_tables).any(|own| own == table)
     }
 
     /// Returns who gets its tips. While a program stands as its waiter, they belong to whoever takes them.
-    pub(crate) fn tip_owner(&self) -> Option<&String> {
+    pub fn tip_owner(&self) -> Option<&String> {
         self.online.as_ref().is_none_or(|label| label.channel != self.waiter).then_some(&self.waiter)
     }
 
@@ -342,7 +342,7 @@ impl OrderLine {
 }
 
 /// Groups the items that are the same. The groups are in the order of their first members.
-pub(crate) fn grouped<T>(items: impl IntoIterator<Item = T>, is_same: impl Fn(&T, &T) -> bool) -> Vec<Vec<T>> {
+pub fn grouped<T>(items: impl IntoIterator<Item = T>, is_same: impl Fn(&T, &T) -> bool) -> Vec<Vec<T>> {
     let mut groups: Vec<Vec<T>> = Vec::new();
     for item in items {
         match groups.iter_mut().find(|group| is_same(&group[0], &item)) {
@@ -456,10 +456,10 @@ impl Order {
 }
 
 /// Returns `hundredths` of a per cent of `sum`.
-pub(crate) fn share_of(sum: Money, hundredths: u32) -> Money {
+pub fn share_of(sum: Money, hundredths: u32) -> Money {
     rounding::to_money(sum.to_decimal() * Decimal::from(hundredths) / Decimal::from(10_000))
 }
 
-pub(crate) fn times(price: Money, count: u32) -> Money {
+pub fn times(price: Money, count: u32) -> Money {
     Money::from_minor(price.minor() * i64::from(count))
 }

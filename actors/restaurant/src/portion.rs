@@ -175,7 +175,7 @@ impl Portion {
     }
 
     /// It is empty if the guest has named none.
-    pub(crate) fn allergy(&self) -> &str {
+    pub fn allergy(&self) -> &str {
         self.choice.as_ref().map_or("", |choice| &choice.allergy)
     }
 

@@ -44,7 +44,7 @@ impl TicketGrant {
         self.visits > 0
     }
 
-    pub(crate) fn is_pass_for(&self, hall: HallId) -> bool {
+    pub fn is_pass_for(&self, hall: HallId) -> bool {
         self.is_pass() && [hall, ALL_HALLS].contains(&self.hall)
     }
 }

@@ -316,7 +316,7 @@ impl SeatingPlan {
     }
 }
 
-pub(crate) fn distance_squared(a: &Seat, b: &Seat) -> i64 {
+pub fn distance_squared(a: &Seat, b: &Seat) -> i64 {
     i64::from(a.x - b.x).pow(2) + i64::from(a.y - b.y).pow(2)
 }
 

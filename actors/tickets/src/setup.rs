@@ -264,11 +264,11 @@ impl VenueSetup {
         self.shows.iter().find(|show| show.name == name)
     }
 
-    pub(crate) fn season(&self, name: &str) -> Option<&Season> {
+    pub fn season(&self, name: &str) -> Option<&Season> {
         self.seasons.iter().find(|season| season.name == name)
     }
 
-    pub(crate) fn pass(&self, name: &str) -> Option<&Pass> {
+    pub fn pass(&self, name: &str) -> Option<&Pass> {
         self.passes.iter().find(|pass| pass.name == name)
     }
 

@@ -97,6 +97,6 @@ impl TicketError {
     }
 }
 
-pub(crate) fn ensure(holds: bool, refusal: TicketError) -> Result<(), TicketError> {
+pub fn ensure(holds: bool, refusal: TicketError) -> Result<(), TicketError> {
     if holds { Ok(()) } else { Err(refusal) }
 }

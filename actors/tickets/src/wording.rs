@@ -10,7 +10,7 @@ pub(crate) fn weekday(l10n: &Localizer, day: NaiveDate) -> String {
     crate::localizer(l10n.language()).tr(&format!("weekday-{}", day.weekday().number_from_monday()))
 }
 
-pub(crate) fn day_with_weekday(l10n: &Localizer, day: NaiveDate) -> String {
+pub fn day_with_weekday(l10n: &Localizer, day: NaiveDate) -> String {
     format!("{} {}", weekday(l10n, day), l10n.short_day(day))
 }
 

@@ -94,6 +94,17 @@ pub fn put_response(status: &str, content_type: &str, extra_headers: &str, body:
 mod tests {
     use super::*;
 
+    proptest::proptest! {
+        #[test]
+        fn a_damaged_request_is_never_read_past_its_limit(at in 0_usize..48, byte: u8, length in 0_usize..49) {
+            let mut bytes = *b"POST /a HTTP/1.1\r\nContent-Length: 9\r\n\r\n123456789";
+            bytes[at] = byte;
+            if let ParseProgress::Whole(request) = read_request(&bytes[..length], 9) {
+                assert!(request.body.len() <= 9);
+            }
+        }
+    }
+
     #[test]
     fn a_request_is_read_within_its_limit() {
         let bytes = b"POST /fault HTTP/1.1\r\nauthorization: Basic x\r\nContent-Length: 7\r\n\r\noffline";

@@ -20,7 +20,7 @@ use promotions::store::PricedItems;
 use restaurant::order_replica::OwnPrinting;
 use restaurant::server::PrintConnection;
 use restaurant::tree::TillDesk;
-use restaurant::tui::KitchenTexts;
+use restaurant_screens::KitchenTexts;
 use runtime::clock::Clock;
 use runtime::node::Tree;
 use runtime::reference::ActorRef;

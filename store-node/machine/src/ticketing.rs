@@ -64,7 +64,7 @@ pub(crate) fn participant(office: &BoxOfficeHandle, store: &StoreId, language: L
 
 /// Makes the box office's screen, whose tickets `till` prints.
 pub(crate) fn screen(office: BoxOfficeHandle, till: ActorRef<TellEnds>) -> PluginFactory {
-    tickets::tui::plugin(
+    ticket_screens::plugin(
         office,
         Arc::new(move || {
             till.tell_lossy(TellEnds);

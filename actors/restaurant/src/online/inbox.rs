@@ -112,11 +112,11 @@ impl OnlineInbox {
         self.expected().find(|booking| booking.is_near(now) && booking.tables.iter().any(|own| own == table))
     }
 
-    pub(crate) fn waiting_at(&self, table: &str) -> Option<&Arc<OnlineOrder>> {
+    pub fn waiting_at(&self, table: &str) -> Option<&Arc<OnlineOrder>> {
         self.waiting.iter().find(|order| order.table.as_deref() == Some(table))
     }
 
-    pub(crate) fn waiting_order(&self, id: Uuid) -> Option<&Arc<OnlineOrder>> {
+    pub fn waiting_order(&self, id: Uuid) -> Option<&Arc<OnlineOrder>> {
         self.waiting.iter().find(|order| order.id == id)
     }
 

@@ -104,7 +104,7 @@ impl OnlineOrder {
     }
 
     /// Returns the store's time by which serving hours and happy hours are judged.
-    pub(crate) fn served_at(&self) -> NaiveDateTime {
+    pub fn served_at(&self) -> NaiveDateTime {
         self.guest.due.unwrap_or(self.placed).max(self.placed).naive_local()
     }
 

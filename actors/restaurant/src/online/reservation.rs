@@ -55,9 +55,9 @@ pub(crate) struct TableSeats {
 
 /// A table is wanted from `start` until just before `end`.
 #[derive(Clone, Copy)]
-pub(crate) struct ReservedSpan {
-    pub(crate) start: DateTime<FixedOffset>,
-    pub(crate) end: DateTime<FixedOffset>,
+pub struct ReservedSpan {
+    pub start: DateTime<FixedOffset>,
+    pub end: DateTime<FixedOffset>,
 }
 
 pub(crate) enum TableRefusal {
@@ -87,7 +87,7 @@ impl ReservationStatus {
 }
 
 impl TableReservation {
-    pub(crate) fn span(&self) -> ReservedSpan {
+    pub fn span(&self) -> ReservedSpan {
         ReservedSpan::new(self.start, self.minutes)
     }
 
@@ -97,7 +97,7 @@ impl TableReservation {
     }
 
     /// Returns whether other guests who sat down `now` would be in its way.
-    pub(crate) fn is_near(&self, now: DateTime<FixedOffset>) -> bool {
+    pub fn is_near(&self, now: DateTime<FixedOffset>) -> bool {
         self.start - SHOWN_BEFORE <= now && now < self.span().end
     }
 

@@ -2,7 +2,7 @@
 
 use restaurant::menu::DiningOption;
 use restaurant::order::Order;
-use restaurant::tui::{WaiterEffect, WaiterScreen};
+use restaurant_screens::{WaiterEffect, WaiterScreen};
 use sandbox::cafe::{Cafe, Plan};
 use sandbox::in_system;
 use serde_json::json;

@@ -326,7 +326,7 @@ impl TillTree {
         let Some(ScreenParts { mut options, is_counter, quit, touch }) = self.parts.screen.take() else { return };
         options.touch = touch.map(|site| self.join_touch_site(&site));
         options.plugin = match &product.desk {
-            Some(desk) => Some(restaurant::tui::plugin(desk.clone(), is_counter, catering::KITCHEN_TEXTS)),
+            Some(desk) => Some(restaurant_screens::plugin(desk.clone(), is_counter, catering::KITCHEN_TEXTS)),
             None => product.office.clone().map(|office| ticketing::screen(office, sales.till.reference())),
         };
         options.trouble = Some(sales.start_error.clone());
