@@ -343,7 +343,8 @@ fn every_feature_has_a_quick_test_of_its_own() {
     };
     let mut findings = Vec::new();
     for manifest in manifests().iter().filter(|manifest| manifest.folder.starts_with("actors/")) {
-        let folder = format!("{}/tests/", manifest.folder);
+        // A product's screens are tested with the product.
+        let folder = format!("{}/tests/", manifest.folder.trim_end_matches("/screens"));
         let is_tested = sources().iter().any(|source| source.path.starts_with(&folder) && has_quick_test(source));
         if layer(&manifest.name) == FEATURE && !is_tested {
             findings.push(format!("{folder}: it has no test that `cargo test` runs; add one"));

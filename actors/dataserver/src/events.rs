@@ -1,7 +1,7 @@
 //! What webhooks hear of the catalogue.
 
 use messages::v1::catalogue::ITEMS;
-use program::events::{ChangedRows, DatasetEvent, Event, EventKind};
+use program::events::{ChangedRows, Event, EventKind, RowsEvent};
 use serde::Serialize;
 
 /// Holds codes of items.
@@ -25,6 +25,6 @@ impl Event for ItemsChanged {
     }
 }
 
-impl DatasetEvent for ItemsChanged {
+impl RowsEvent for ItemsChanged {
     const DATASET: &'static str = ITEMS;
 }

@@ -1,7 +1,7 @@
 //! What webhooks hear of price documents.
 
 use messages::v1::promotions::PRICES;
-use program::events::{ChangedRows, DatasetEvent, Event, EventKind};
+use program::events::{ChangedRows, Event, EventKind, RowsEvent};
 use serde::Serialize;
 
 /// A document with prices of these items was published or ended.
@@ -24,6 +24,6 @@ impl Event for PricesChanged {
     }
 }
 
-impl DatasetEvent for PricesChanged {
+impl RowsEvent for PricesChanged {
     const DATASET: &'static str = PRICES;
 }

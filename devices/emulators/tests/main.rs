@@ -4,6 +4,7 @@ mod checkbox;
 mod display;
 mod emulators;
 mod fiscal;
+mod http;
 mod independent;
 mod label_printer;
 mod label_scales;

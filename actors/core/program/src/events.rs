@@ -10,7 +10,7 @@ use sea_orm::{DatabaseTransaction, DbErr};
 use serde::Serialize;
 use strum::{IntoStaticStr, VariantArray};
 
-pub use self::datasets::{ChangedRows, DatasetEvent, follow_dataset};
+pub use self::datasets::{ChangedRows, RowsEvent, follow_dataset};
 
 /// A webhook chooses among these. Their names are public, and never change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantArray)]

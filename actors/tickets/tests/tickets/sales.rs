@@ -1,5 +1,6 @@
 //! Selling: claims, allotments, reservations, groups and mixed receipts.
 
+use demo::replay::runner::Runner;
 use std::collections::BTreeSet;
 
 use demo::chain::accounts::ScriptCustomer;
@@ -57,6 +58,24 @@ fn a_till_that_is_cut_off_sells_its_forty_seats_and_no_other() {
         house.agree().await;
         assert_eq!((house.count(session, Sold).await, house.count(session, Free).await), (40, 154));
         assert_eq!(house.incidents().await, [""; 0]);
+        house.close().await;
+    });
+}
+
+#[test]
+fn an_older_script_still_orders_tickets_by_a_scan() {
+    in_system(async {
+        let mut house = House::open(1, 0).await;
+        let session = house.session(RED).await;
+        let scan = serde_json::json!({
+            "do": "scan", "store": "S1", "till": 1, "at": "2026-06-01T12:00:00+03:00",
+            "data": format!(r#"tickets:{{"seats":{{"session":{session},"seats":[[7,""]]}}}}"#),
+        });
+        let mut runner = Runner::new(house.chain, false);
+        let (result, is_refused) = runner.step(&sandbox::parse(&scan.to_string())[0]).await.expect("no node fails");
+        assert!(!is_refused, "{result:?}");
+        house.chain = runner.into_chain();
+        assert_eq!(house.count(session, Held).await, 1);
         house.close().await;
     });
 }

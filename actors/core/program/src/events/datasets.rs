@@ -28,12 +28,12 @@ pub struct ChangedRows {
     pub removed: Vec<String>,
 }
 
-pub trait DatasetEvent: Event + From<ChangedRows> + 'static {
+pub trait RowsEvent: Event + From<ChangedRows> + 'static {
     const DATASET: &'static str;
 }
 
 /// Returns the task that publishes these events. Any number of processes may run it.
-pub fn follow_dataset<E: DatasetEvent>(context: &NodeContext, path: &str) -> ChildSpec<PeriodicTask> {
+pub fn follow_dataset<E: RowsEvent>(context: &NodeContext, path: &str) -> ChildSpec<PeriodicTask> {
     let database = context.database.clone();
     let events = context.events.clone();
     let changed = context.datasets_changed.clone();
@@ -46,7 +46,7 @@ pub fn follow_dataset<E: DatasetEvent>(context: &NodeContext, path: &str) -> Chi
 }
 
 /// Returns false if there was nothing to tell.
-async fn publish_next<E: DatasetEvent>(database: &Database, events: &EventPublisher) -> Result<bool, DbErr> {
+async fn publish_next<E: RowsEvent>(database: &Database, events: &EventPublisher) -> Result<bool, DbErr> {
     let known: BTreeMap<String, u64> = node_settings::read(&database.reader, CURSORS).await?;
     let head = datasets::version(&database.reader, E::DATASET).await?;
     if known.get(E::DATASET).copied().unwrap_or(0) >= head {

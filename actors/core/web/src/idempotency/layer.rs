@@ -153,7 +153,8 @@ fn worth_keeping(answer: &ServiceResponse, body: &[u8]) -> Option<KeptAnswer> {
     // A store puts its frame around a relayed page, and keeps the whole itself.
     let is_unframed = is_relayed(request) && !request.path().starts_with(API);
     let is_download = answer.headers().contains_key(header::CONTENT_DISPOSITION);
-    if !(status.is_redirection() || (status.is_success() && !is_unframed && !is_download)) {
+    let is_whole_answer = status.is_success() && !is_unframed && !is_download;
+    if !status.is_redirection() && !is_whole_answer {
         return None;
     }
 
