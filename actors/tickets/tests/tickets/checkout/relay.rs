@@ -64,9 +64,7 @@ impl Relay {
             let asked = asked.await?;
             let answered = self.answer(&mut server, &asked).await?;
             let ParseProgress::Whole(request) = http::read_request(&asked, BODY_BYTES_MAX) else { return None };
-            let Some(response) = http::split_response(&answered) else {
-                return None;
-            };
+            let response = http::split_response(&answered)?;
             self.traffic.lock().unwrap().exchanges.push(Exchange {
                 method: request.method.to_owned(),
                 path: request.path.to_owned(),
