@@ -1,5 +1,6 @@
 //! A request or a form that is sent again is carried out once.
 
+use db::database::Database;
 use db::scratch;
 use futures_util::future::join;
 use messages::v1::licence::Product;
@@ -7,8 +8,9 @@ use reqwest::Method;
 use sandbox::in_system;
 use sandbox::management::{between, office};
 use sandbox::shop::Shop;
-use sandbox::visitor::{Visitor, shown_password};
+use sandbox::visitor::{PASSWORD, Visitor, shown_password};
 use serde_json::{Value, json};
+use web::rights::Role;
 
 /// Each request makes a record with this in its name.
 const NAME: &str = "Only once";
@@ -74,7 +76,7 @@ fn calls() -> Vec<KeyedCall> {
     let order = json!({ "store": "S1", "customer": { "name": NAME }, "lines": lines, "allow_backorder": true });
     vec![
         promotion_call(),
-        KeyedCall::post("/api/v1/price-documents", prices, "/prices"),
+        KeyedCall::post("/api/v1/price-documents", prices, "/price-documents"),
         KeyedCall::post(ORDERS, order, ORDERS),
         KeyedCall::post(SUPPLIERS, json!({ "name": NAME }), SUPPLIERS),
         items_call(),
@@ -83,7 +85,10 @@ fn calls() -> Vec<KeyedCall> {
     ]
 }
 
-async fn assert_rule_is_declared(admin: &Visitor) {
+/// The operator is asked where the administrator lacks the right.
+async fn assert_rule_is_declared(admin: &Visitor, database: &Database) {
+    access::sign_in::put(database, "operator", Role::Operator, PASSWORD).await.unwrap();
+    let operator = Visitor::sign_in(&admin.at, "operator", PASSWORD).await.unwrap();
     let document = admin.json("/api/openapi.json").await;
     for (path, methods) in document["paths"].as_object().unwrap() {
         for (method, operation) in methods.as_object().unwrap().iter().filter(|(method, _)| *method != "get") {
@@ -94,8 +99,15 @@ async fn assert_rule_is_declared(admin: &Visitor) {
             assert!(!takes_key || operation["x-right"].is_string(), "{method} {path} is open, and takes a key");
             if takes_key {
                 let address = path.split('/').map(|part| if part.starts_with('{') { "1" } else { part });
-                let request = admin.ask(method.to_uppercase().parse().unwrap(), &Vec::from_iter(address).join("/"));
-                let answer = request.header("idempotency-key", "a key").json(&json!({})).send().await.unwrap();
+                let address = Vec::from_iter(address).join("/");
+                let send = async |visitor: &Visitor| {
+                    let request = visitor.ask(method.to_uppercase().parse().unwrap(), &address);
+                    request.header("idempotency-key", "a key").json(&json!({})).send().await.unwrap()
+                };
+                let mut answer = send(admin).await;
+                if answer.status() == 403 {
+                    answer = send(&operator).await;
+                }
                 let status = answer.status();
                 let text = answer.text().await.unwrap();
                 assert!(status == 400 && text.contains("Idempotency-Key"), "{method} {path}: {status} {text}");
@@ -109,9 +121,10 @@ fn every_changing_route_heeds_a_key_or_is_declared_repeatable() {
     in_system(async {
         for product in [Product::Service, Product::Show] {
             let mut shop = Shop::open_with(async |options| options.product = product).await;
-            assert_rule_is_declared(&shop.visitor("admin").await).await;
+            assert_rule_is_declared(&shop.visitor("admin").await, &office(&mut shop)).await;
             let store = shop.store.clone();
-            assert_rule_is_declared(&Visitor::admin_of(shop.chain(), &store).await).await;
+            let database = shop.chain().store(&store).unwrap().database.clone();
+            assert_rule_is_declared(&Visitor::admin_of(shop.chain(), &store).await, &database).await;
             shop.close().await;
         }
     });

@@ -24,7 +24,7 @@ fn the_reason_for_a_refusal_stands_under_its_field() {
                 "rest_percent",
                 "150",
             ),
-            ("/promotions/0", "kind=off name=Tenth combine=stack percent=10 hours=9am-5pm", "hours", "9am-5pm"),
+            ("/promotions/0", "kind=off name=Tenth combine=stack percent=10 hours=nine-five", "hours", "nine-five"),
             ("/price-documents/0", "name=Winter picked.goods=MILK picked.price=x", "picked.price", "is not an amount"),
             ("/exchange/partner?kind=poslog", "name=erp to=out certificate=abc", "certificate", "whole certificate"),
             ("/deliveries/channel", "sender=a@example.com server=a/b security=tls", "server", "only its name"),

@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 use std::io;
 use std::pin::Pin;
 use std::sync::{Arc, Mutex};
-use std::task::{Context, Poll, ready};
+use std::task::{Context, Poll, Waker, ready};
 use std::time::Duration;
 
 use chrono::NaiveDate;
@@ -339,6 +339,8 @@ struct TapePort {
     emulator: Option<Box<dyn BytePort>>,
     /// How many times the driver has sent something since the last answer.
     sends: u8,
+    /// A driver may begin to read before it has sent anything.
+    reader: Option<Waker>,
 }
 
 impl AsyncRead for TapePort {
@@ -349,8 +351,10 @@ impl AsyncRead for TapePort {
             ready!(Pin::new(emulator).poll_read(context, into))?;
             tape.push_back(Answer { after_sends: port.sends, bytes: into.filled().to_vec() });
         } else {
-            // Nothing changes until the driver sends again, so only its own deadline has to wake it.
-            let Some(answer) = tape.pop_front_if(|next| port.sends >= next.after_sends) else { return Poll::Pending };
+            let Some(answer) = tape.pop_front_if(|next| port.sends >= next.after_sends) else {
+                port.reader = Some(context.waker().clone());
+                return Poll::Pending;
+            };
             let (now, later) = answer.bytes.split_at(answer.bytes.len().min(into.remaining()));
             into.put_slice(now);
             if !later.is_empty() {
@@ -365,6 +369,9 @@ impl AsyncRead for TapePort {
 impl AsyncWrite for TapePort {
     fn poll_write(mut self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         self.sends = SENDS.min(self.sends + 1);
+        if let Some(reader) = self.reader.take() {
+            reader.wake();
+        }
         match &mut self.emulator {
             Some(emulator) => Pin::new(emulator).poll_write(context, bytes),
             None => Poll::Ready(Ok(bytes.len())),
@@ -389,7 +396,7 @@ fn connector(tape: Tape, emulator: Option<Connector>) -> Connector {
                 Some(connect) => Some(connect().await?),
                 None => None,
             };
-            Ok(Box::new(TapePort { tape, emulator, sends: 0 }) as Box<dyn BytePort>)
+            Ok(Box::new(TapePort { tape, emulator, sends: 0, reader: None }) as Box<dyn BytePort>)
         })
     })
 }

@@ -94,7 +94,11 @@ fn signed(cell: &str, labels: &str) -> Option<ParsedNumber> {
 }
 
 fn amount(cell: &str) -> Option<ParsedNumber> {
-    signed(cell, CURRENCIES).or_else(|| signed(currency::bare_amount(cell)?, CURRENCIES))
+    let in_rare_currency = |text| signed(currency::bare_amount(text)?, CURRENCIES);
+    signed(cell, CURRENCIES).or_else(|| match cell.trim_start().strip_prefix(['-', '−']) {
+        Some(rest) => in_rare_currency(rest).map(|number| ParsedNumber { value: -number.value, ..number }),
+        None => in_rare_currency(cell),
+    })
 }
 
 /// Tells whether the cell is a number, with or without a currency.

@@ -195,7 +195,7 @@ async fn what_users_type_stays_text_in_pages_queries_and_headers() {
     OpenForm::at(&office, CHEESE_FORM).await.with("group", ODD).save(&office).await;
     assert_eq!(old.refused(&office, 409, "→ 5%_&#60;em").await.value("group"), ODD);
 
-    for (query, count) in [("name=%25", 1), ("name=Ch_ese", 0), ("name='", 1), ("code=_", 0), ("code=5%25_", 1)] {
+    for (query, count) in [("name=%25", 1), ("name=Ch_ese", 0), ("name=%3E'%22", 1), ("code=_", 0), ("code=5%25_", 1)] {
         let found = stored(&office, &format!("/api/v1/items?{query}"), &["items"]).await;
         assert_eq!(found[0].as_array().unwrap().len(), count, "{query}");
     }

@@ -58,8 +58,8 @@ async fn parts_are_added_renamed_and_removed_and_refusals_name_their_fields() {
     open("0.tiers.levels.0").await.with("name", "Copper").save(&office).await;
 
     let removal = open("0.earn.0").await.with("do", "remove");
-    removal.save(&office).await;
-    removal.refused(&office, 409, "Happy hours").await;
+    assert_eq!(removal.save(&office).await, removal.save(&office).await, "a double click removes one rule");
+    removal.with("form_id", "of-another-tab").refused(&office, 409, "Happy hours").await;
     open("0.campaigns.0").await.with("do", "remove").refused(&office, 422, "campaign").await;
     open("new").await.save(&office).await;
 

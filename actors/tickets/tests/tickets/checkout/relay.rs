@@ -78,7 +78,7 @@ impl Relay {
 
     async fn answer(&self, server: &mut TcpStream, request: &[u8]) -> Option<Vec<u8>> {
         if let Some(status) = self.traffic.lock().unwrap().own_statuses.pop_front() {
-            return Some(format!("HTTP/1.1 {status}\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n").into());
+            return Some(format!("HTTP/1.1 {status}\r\nContent-Length: 0\r\n\r\n").into());
         }
         server.write_all(request).await.ok()?;
         read_while(server, |bytes| http::split_response(bytes).is_none()).await
