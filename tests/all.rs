@@ -17,6 +17,7 @@ mod poslog;
 mod processes;
 mod public_interface;
 mod random_shifts;
+mod records;
 mod remote_replay;
 mod repeats;
 mod restoring;

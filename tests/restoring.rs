@@ -117,7 +117,7 @@ fn seats_of_a_session_that_was_planned_after_the_backup_stay_taken() {
 #[test]
 #[ignore = "slow"]
 fn a_stolen_till_stays_out_after_its_store_is_restored() {
-    play_case(Server::Shop, &[Action::RevokeTill, Action::EnrolTill], &[Action::RevokeTill]);
+    play_case(Server::Shop, &[Action::RevokeTill, Action::EnrolTill], &[Action::RevokeTill, Action::AddLabelPrinter]);
 }
 
 #[test]
@@ -130,7 +130,8 @@ fn a_restored_kitchen_screen_has_what_is_still_to_be_cooked() {
 #[test]
 #[ignore = "slow"]
 fn online_orders_and_reservations_come_back_after_the_head_office_is_restored() {
-    play_case(Server::HeadOffice, &[], &[Action::OrderAndBookOnline]);
+    use Action::*;
+    play_case(Server::HeadOffice, &[ReplaceWebhook], &[OrderAndBookOnline, AddSupplier, ReplaceWebhook]);
 }
 
 #[test]

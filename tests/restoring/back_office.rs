@@ -106,7 +106,30 @@ impl Trial {
         let name = self.name("Dairy");
         let form = [("do", "supplier"), ("name", &name), ("lead_days", "2"), ("interval_days", "7")];
         self.company.office().submit("/stock/suppliers", &form).await;
-        self.history.expect_on(HeadOffice, "/stock/suppliers", &name);
+        self.history.expect(HeadOffice, &name, "/stock/suppliers", Evidence::Keeps(name.clone()));
+    }
+
+    pub(super) async fn add_label_printer(&mut self) {
+        let name = self.name("Zebra");
+        let printer =
+            json!({ "name": name, "width_mm": 58, "height_mm": 40, "resolution": "203", "reports_status": true });
+        self.company.admin(Shop).send_json(Method::POST, "/api/v1/label-printers", &printer).await;
+        self.history.expect(Shop, &name, "/labels/printers", Evidence::Keeps(name.clone()));
+    }
+
+    /// Nothing in these stories makes the event, so the webhook is never called.
+    pub(super) async fn replace_webhook(&mut self) {
+        let form = "/deliveries/channel?kind=webhook";
+        if let Some(old) = self.history.webhook.take() {
+            self.company.office().submit(&format!("{form}&id=webhook-{old}"), &[("do", "remove")]).await;
+            self.history.overwrite(|trace| trace.name == old);
+            self.history.expect(HeadOffice, &old, "/deliveries", Evidence::StaysWithout(old.clone()));
+        }
+        let name = self.name("hook");
+        let url = format!("{}/never-called", self.company.office().at);
+        self.company.office().submit(form, &[("name", &name), ("url", &url), ("events", "ticket_order.changed")]).await;
+        self.history.expect(HeadOffice, &name, "/deliveries", Evidence::Drops(name.clone()));
+        self.history.webhook = Some(name);
     }
 
     pub(super) async fn deliver(&mut self) {

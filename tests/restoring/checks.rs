@@ -88,6 +88,9 @@ impl Trial {
             let is_right = match &trace.evidence {
                 Evidence::Has(text) => page.contains(text) != (was_at_risk && is_listed),
                 Evidence::Lacks(text) => page.contains(text) == (was_at_risk && is_listed),
+                Evidence::Keeps(text) => page.contains(text) && (!was_at_risk || redone.contains(&trace.name)),
+                Evidence::Drops(text) => page.contains(text) != was_at_risk && is_listed == was_at_risk,
+                Evidence::StaysWithout(text) => !page.contains(text),
                 Evidence::None => !was_at_risk || is_listed || redone.contains(&trace.name),
             };
             assert!(is_right, "{trace:?} must be either in effect or listed.\nLost: {lost}\nRedone: {redone}");

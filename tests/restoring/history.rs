@@ -26,6 +26,8 @@ pub(super) enum Action {
     RenameStore,
     SendPartnerFile,
     AddSupplier,
+    AddLabelPrinter,
+    ReplaceWebhook,
     Deliver,
     SaveReport,
     SilenceAlarm,
@@ -72,6 +74,12 @@ pub(super) enum Evidence {
     Lacks(String),
     /// A later action has changed the same thing, or no page tells.
     None,
+    /// The page has this text even after a restore, because the action is done again.
+    Keeps(String),
+    /// A restore takes this text from the page, and lists the action as lost.
+    Drops(String),
+    /// No restore brings this text back.
+    StaysWithout(String),
 }
 
 /// After a restore, an action is either in effect or listed as lost.
@@ -137,6 +145,7 @@ pub(super) struct History {
     pub(super) uncooked: BTreeSet<String>,
 
     pub(super) gift_batches: Vec<GiftBatch>,
+    pub(super) webhook: Option<String>,
     pub(super) licence_serial: Option<String>,
     pub(super) sessions: Vec<SessionId>,
     pub(super) taken_seats: BTreeSet<Seat>,
@@ -228,6 +237,8 @@ impl Trial {
             Action::RenameStore => self.rename_store().await,
             Action::SendPartnerFile => self.send_partner_file().await,
             Action::AddSupplier => self.add_supplier().await,
+            Action::AddLabelPrinter => self.add_label_printer().await,
+            Action::ReplaceWebhook => self.replace_webhook().await,
             Action::Deliver => self.deliver().await,
             Action::SaveReport => self.save_report().await,
             Action::SilenceAlarm => self.silence_alarm().await,

@@ -83,3 +83,19 @@ fn mail_and_webhooks_have_one_queue() {
     let homes = ["actors/core/link/", "actors/backoffice/src/ledger.rs"];
     none(outside(&homes, |line| line.code.contains("impl Apply for"), "wraps the ledger; add a `DocumentHook`"));
 }
+
+#[test]
+fn lists_of_settings_have_one_store() {
+    // These keep single settings, locks, or rules of access.
+    let homes = [
+        "actors/access/src/sso/setup.rs",
+        "actors/backups/src/setup.rs",
+        "actors/core/",
+        "actors/scales/src/printing/sent_jobs.rs",
+        "actors/tickets/src/chain/book.rs",
+        "actors/tickets/src/shop/settings.rs",
+        "actors/tickets/src/shop/waiting.rs",
+    ];
+    let keeps_list = |line: &Line| has_word(&line.code, "read_for_update");
+    none(outside(&homes, keeps_list, "keeps a list by itself; use `program::records`"));
+}

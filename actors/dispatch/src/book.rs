@@ -1,11 +1,11 @@
 //! Keeps the channels that were set up on pages, and joins them with those of the settings file, which win.
 
+use program::events::EventPublisher;
+use program::feature::NodeContext;
+use program::records::{Author, RecordList, RecordStore};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use db::changes::{self, LoggedChange};
-use db::database::Database;
-use db::secrets::{SecretBox, SecretSetting};
 use db::{Executor, QueryExt};
 use domain::validation::ValidationError;
 use domain::validation_error;
@@ -18,16 +18,17 @@ use crate::packs;
 use crate::settings::DispatchSettings;
 use crate::stored::StoredChannel;
 
-const SETTING: SecretSetting = SecretSetting { name: "dispatch_channels", fields: &["password", "secret", "url"] };
 /// The change log lists channels among the connected systems.
-const LOG_AREA: &str = "exchange";
+const CHANNELS: RecordList = RecordList::new("dispatch_channels")
+    .with_secrets(&["password", "secret", "url"])
+    .giving_access()
+    .logged_as("exchange", |fields| drop(fields.remove("kind")));
 const CHANNELS_MAX: usize = 100;
 
 pub(crate) type ChannelsById = BTreeMap<String, StoredChannel>;
 
 pub(crate) struct ChannelBook {
-    database: Database,
-    secrets: SecretBox,
+    store: RecordStore,
     pub(crate) of_file: Arc<DispatchSettings>,
     /// It is `None` until the database was first read.
     joined: watch::Sender<Option<Arc<DispatchSettings>>>,
@@ -53,11 +54,9 @@ impl From<DbErr> for ChannelEditError {
 }
 
 impl ChannelBook {
-    pub(crate) fn new(database: Database, secrets: SecretBox, of_file: DispatchSettings) -> ChannelBook {
-        secrets.watch(SETTING);
+    pub(crate) fn new(context: &NodeContext, of_file: DispatchSettings) -> ChannelBook {
         ChannelBook {
-            database,
-            secrets,
+            store: RecordStore::of(context, CHANNELS),
             of_file: Arc::new(of_file),
             joined: watch::Sender::default(),
             reloading: Mutex::default(),
@@ -81,13 +80,13 @@ impl ChannelBook {
     /// Brings [`ChannelBook::settings`] up to date, and returns the stored channels that are in force.
     pub(crate) async fn reload(&self) -> Result<ChannelsById, DbErr> {
         let _turn = self.reloading.lock().await;
-        let stored = self.read(&self.database.reader).await?;
+        let stored = self.read(&self.store.database().reader).await?;
         self.joined.send_replace(Some(self.join(&stored)));
         Ok(stored)
     }
 
     async fn read(&self, db: &dyn Executor) -> Result<ChannelsById, DbErr> {
-        let mut stored: ChannelsById = self.secrets.read(db, SETTING).await?;
+        let mut stored: ChannelsById = self.store.read(db).await?;
         stored.retain(|id, _| !self.is_in_file(id));
         Ok(stored)
     }
@@ -111,21 +110,28 @@ impl ChannelBook {
     }
 
     /// Checks, stores and logs the edit, if the channel is still as it was before.
-    pub(crate) async fn apply(&self, edit: ChannelEdit<'_>, who: &str, at_ms: i64) -> Result<(), ChannelEditError> {
-        let transaction = self.database.begin().await?;
-        let mut stored = self.secrets.read_for_update(&transaction, SETTING).await?;
-        self.change(&mut stored, &edit).map_err(ChannelEditError::Invalid)?;
-        self.secrets.write(&transaction, SETTING, &stored).await?;
+    pub(crate) async fn apply(
+        &self,
+        edit: ChannelEdit<'_>,
+        author: Author<'_>,
+        events: EventPublisher,
+    ) -> Result<(), ChannelEditError> {
+        // The book is older than the publisher, which is made from it.
+        let store = self.store.clone().publishing_to(events);
+        let mut list = store.open().await?;
+        self.change(&mut store.read(list.transaction()).await?, &edit).map_err(ChannelEditError::Invalid)?;
 
         let id = edit.after.or(edit.before).map(StoredChannel::id).unwrap_or_default();
+        if let Some(old_id) = edit.before.map(StoredChannel::id).filter(|old_id| *old_id != id) {
+            list.put(author, &old_id, Value::Null).await?;
+        }
+        list.put(author, &id, json!(edit.after)).await?;
         if edit.after.is_none() {
             let unsent = "DELETE FROM delivery WHERE channel = $1 AND due_ms IS NOT NULL";
-            db::sql(unsent, [id.as_str().into()]).execute(&transaction).await?;
-            packs::discard(&transaction, &id).await?;
+            db::sql(unsent, [id.as_str().into()]).execute(list.transaction()).await?;
+            packs::discard(list.transaction(), &id).await?;
         }
-        let change = LoggedChange::between(LOG_AREA, &id, &for_log(edit.before), &for_log(edit.after));
-        changes::write(&transaction, who, at_ms, [change]).await?;
-        transaction.commit().await?;
+        list.commit().await?;
         self.reload().await?;
         Ok(())
     }
@@ -144,11 +150,4 @@ impl ChannelBook {
         }
         Ok(())
     }
-}
-
-/// The log says only that a field has changed if its name ends in `_hash`.
-fn for_log(channel: Option<&StoredChannel>) -> Value {
-    let Value::Object(fields) = json!(channel) else { return Value::Null };
-    let logged_name = |name: String| if SETTING.fields.contains(&name.as_str()) { name + "_hash" } else { name };
-    fields.into_iter().filter(|(name, _)| name != "kind").map(|(name, value)| (logged_name(name), value)).collect()
 }

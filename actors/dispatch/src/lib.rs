@@ -41,9 +41,9 @@ use saved::{ReportSource, SavedReports};
 
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "saved_reports",
-    comes_back: &[],
+    comes_back: &["changed-connections"],
     jumps: &[],
-    loses: &["saved-reports"],
+    loses: &["saved-reports", "new-connections"],
     own_routes: &["/saved-reports", "/deliveries"],
 };
 

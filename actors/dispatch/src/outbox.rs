@@ -142,7 +142,7 @@ impl DeliveryQueue {
         let of_file = context.sections.get().cloned().unwrap_or_default();
         DeliveryQueue {
             database: context.database.clone(),
-            channels: Arc::new(ChannelBook::new(context.database.clone(), context.secrets.clone(), of_file)),
+            channels: Arc::new(ChannelBook::new(context, of_file)),
             recent: Arc::default(),
         }
     }

@@ -50,8 +50,8 @@ use program::recovery::FeatureRecovery;
 /// The journal notes each file that comes in, by whichever route. What went out after the backup goes out again.
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "exchange",
-    comes_back: &[],
+    comes_back: &["changed-connections"],
     jumps: &["partner-batches"],
-    loses: &["partner-files"],
+    loses: &["partner-files", "new-connections"],
     own_routes: &["/"],
 };

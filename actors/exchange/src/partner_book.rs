@@ -6,27 +6,26 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::Context;
-use db::changes::{self, LoggedChange};
 use db::database::Database;
-use db::secrets::{SecretBox, SecretSetting};
 use program::feature::NodeContext;
+use program::records::{Author, RecordList, RecordStore};
 use sea_orm::DbErr;
 use serde::Deserialize;
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 use crate::settings::{ExchangeSettings, PartnerAddress, PartnerSettings};
 
 pub(crate) const PARTNERS_MAX: usize = 50;
-const SETTING: SecretSetting = SecretSetting {
-    name: "exchange_partners",
+const PARTNERS: RecordList = RecordList::new("exchange_partners")
     // An address may have a password or a token in it.
-    fields: &["password", "remote_password", "remote_token", "from", "to"],
-};
+    .with_secrets(&["password", "remote_password", "remote_token", "from", "to"])
+    .giving_access()
+    .logged_as(crate::RECOVERY.area, show_addresses);
 
 #[derive(Clone)]
 pub struct PartnerBook {
     pub(crate) database: Database,
-    secrets: SecretBox,
+    store: RecordStore,
     /// The node's data folder.
     pub(crate) folder: PathBuf,
     pub(crate) of_file: Arc<ExchangeSettings>,
@@ -54,13 +53,14 @@ pub(crate) enum PartnerEditError {
 impl PartnerBook {
     pub(crate) fn new(database: &Database, folder: &Path, of_file: ExchangeSettings) -> PartnerBook {
         let folder = std::path::absolute(folder).unwrap_or_else(|_| folder.to_owned());
-        let secrets = program::secrets::of_server(&folder);
-        PartnerBook { database: database.clone(), secrets, folder, of_file: Arc::new(of_file) }
+        let store = RecordStore::new(PARTNERS, database.clone(), program::secrets::of_server(&folder));
+        PartnerBook { database: database.clone(), store, folder, of_file: Arc::new(of_file) }
     }
 
     pub fn of(context: &NodeContext) -> PartnerBook {
-        context.secrets.watch(SETTING);
-        PartnerBook::new(&context.database, &context.folder, context.sections.get().cloned().unwrap_or_default())
+        let of_file = context.sections.get().cloned().unwrap_or_default();
+        let store = RecordStore::of(context, PARTNERS);
+        PartnerBook { store, ..PartnerBook::new(&context.database, &context.folder, of_file) }
     }
 
     pub async fn has_any(&self) -> Result<bool, DbErr> {
@@ -77,7 +77,7 @@ impl PartnerBook {
     }
 
     pub(crate) async fn stored(&self) -> Result<BTreeMap<String, Value>, DbErr> {
-        self.secrets.read(&self.database.reader, SETTING).await
+        self.store.read(&self.database.reader).await
     }
 
     /// Reads the partners of both the file and the pages.
@@ -100,36 +100,29 @@ impl PartnerBook {
     }
 
     /// Stores the edit and logs it, if the partner is still as it was before.
-    pub(crate) async fn apply(&self, edit: PartnerEdit<'_>, who: &str, at_ms: i64) -> Result<(), PartnerEditError> {
+    pub(crate) async fn apply(&self, edit: PartnerEdit<'_>, author: Author<'_>) -> Result<(), PartnerEditError> {
         let PartnerEdit { name, before, after } = edit;
-        let transaction = self.database.begin().await?;
-        let mut stored: BTreeMap<String, Value> = self.secrets.read_for_update(&transaction, SETTING).await?;
-        if self.is_in_file(name) || stored.remove(name).unwrap_or_default() != *before {
+        let mut list = self.store.open().await?;
+        if self.is_in_file(name) || list.records().get(name).unwrap_or(&Value::Null) != before {
             return Err(PartnerEditError::Conflict);
         }
-        let change = LoggedChange::between(crate::RECOVERY.area, name, &for_log(before), &for_log(&after));
-        if !after.is_null() {
-            if stored.len() >= PARTNERS_MAX {
+        let is_removal = after.is_null();
+        list.put(author, name, after).await?;
+        if !is_removal {
+            if list.records().len() > PARTNERS_MAX {
                 return Err(PartnerEditError::TooMany);
             }
-            stored.insert(name.to_owned(), after);
-            ExchangeSettings::try_from(self.with_file(&stored)?).map_err(anyhow::Error::from)?;
+            ExchangeSettings::try_from(self.with_file(list.records())?).map_err(anyhow::Error::from)?;
         }
-        self.secrets.write(&transaction, SETTING, &stored).await?;
-        changes::write(&transaction, who, at_ms, [change]).await?;
-        Ok(transaction.commit().await?)
+        Ok(list.commit().await?)
     }
 }
 
-/// The log says only that a field has changed if its name ends in `_hash`.
-fn for_log(partner: &Value) -> Value {
-    let Some(fields) = partner.as_object() else { return Value::Null };
-    let logged = |(name, value): (&String, &Value)| match (name.as_str(), value) {
-        ("from" | "to", Value::String(address)) => {
-            (format!("{name}_address"), PartnerAddress::from(address.clone()).to_string().into())
+/// The log shows an address without its password.
+fn show_addresses(fields: &mut Map<String, Value>) {
+    for name in ["from", "to"] {
+        if let Some(Value::String(address)) = fields.remove(name) {
+            fields.insert(format!("{name}_address"), PartnerAddress::from(address).to_string().into());
         }
-        (secret, _) if SETTING.fields.contains(&secret) => (format!("{secret}_hash"), value.clone()),
-        _ => (name.clone(), value.clone()),
-    };
-    fields.iter().map(logged).collect()
+    }
 }

@@ -45,7 +45,7 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "scales",
     comes_back: &[],
     jumps: &[],
-    loses: &["scales", "label-printers"],
-    // Printing changes nothing lasting, and the printers' page writes the log of changes itself.
-    own_routes: &[pages::printing::PATH, pages::printing::printers::PATH],
+    loses: &["scales"],
+    // Printing changes nothing lasting.
+    own_routes: &[pages::printing::PATH],
 };

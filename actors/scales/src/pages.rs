@@ -5,6 +5,8 @@ pub mod prices;
 pub mod printing;
 pub mod scales;
 
+use crate::printing::printers::LabelPrinter;
+use program::records::Records;
 use std::sync::{Arc, LazyLock};
 
 use db::database::Database;
@@ -34,13 +36,14 @@ pub const LIMITS: BodyLimits = BodyLimits { json_bytes_max: 16 * 1024, form_byte
 #[derive(Clone)]
 pub struct ScalesState {
     pub store: StoreId,
-    /// This holds the store's catalogue and its label printers.
+    /// This holds the store's catalogue.
     pub database: Database,
     /// Gives an item the price that a document sets for this store.
     pub put_price_on: Arc<dyn Fn(&mut messages::v1::catalogue::Item) + Send + Sync>,
     pub clock: Clock,
     pub shop: watch::Receiver<Arc<ShopNow>>,
     pub scales: StoreScales,
+    pub label_printers: Records<LabelPrinter>,
     pub label_jobs: LabelJobs,
 }
 
@@ -90,8 +93,6 @@ fn routes() -> Vec<GuardedRoute> {
         get(printing::PATH, Some(OperateScales), |route| route.to(printing::page)),
         post(printing::PATH, Some(OperateScales), |route| route.to(printing::act)),
         get(printing::PREVIEW, Some(OperateScales), |route| route.to(printing::preview)),
-        get(printing::printers::PATH, Some(OperateScales), |route| route.to(printing::printers::page)),
-        post(printing::printers::PATH, Some(OperateScales), |route| route.to(printing::printers::act)),
     ]
 }
 

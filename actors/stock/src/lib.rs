@@ -87,7 +87,7 @@ use crate::stores::office::StockAnswers;
 
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "stock",
-    comes_back: &[],
+    comes_back: &[suppliers::LIST.name],
     jumps: &["stock-documents"],
     loses: &["stock-documents", "stock-setup"],
     own_routes: &["/stock", "/api/v1/stock"],
@@ -103,6 +103,8 @@ static TEXTS: LazyLock<Texts> = web::locales!("stock.ftl", "costs.ftl", "debts.f
 pub fn register(context: &mut NodeContext, ports: StockPorts, follows: bool) -> Registration {
     let stock = Stock::new(context.database.clone(), context.clock.clone()).publishing_to(context.events.clone());
     StockAnswers { stock: stock.clone(), reservations: ports.reservations.clone() }.route(&mut context.requests);
+    let restored = stock.clone();
+    context.restore_steps.redo(suppliers::LIST.name, async move |state| Ok(restored.redo_supplier(state).await?));
     let backend = StockBackend { stock, ports, mailer: context.mailer.clone(), trail: context.trail.clone() };
     pages::relay::serve(context, backend.clone());
     if follows {
@@ -115,7 +117,7 @@ pub fn register(context: &mut NodeContext, ports: StockPorts, follows: bool) -> 
         let stock = backend.stock.clone();
         context.tree.child(ClockGuard::after_leaps("stock/leaps", async move |leap| stock.redate_after(leap).await));
     }
-    Ok(Some(pages::at_office(backend)))
+    Ok(Some(pages::at_office(backend).with_list(pages::SUPPLIER_AREA)))
 }
 
 pub fn register_at_store(context: &mut NodeContext, store: StoreId, upstream: ActorRef<Question>) -> Registration {

@@ -47,6 +47,7 @@ use web::page::AppState;
 use web::rights::ChangeCatalogue;
 use web::routes::api::{self as rest, JsonResponse};
 use web::routes::{GuardedRoute, get, post};
+use web::settings_list::ListArea;
 use web::site::Pages;
 use web::texts::{Localizer, Texts};
 
@@ -67,6 +68,8 @@ const RECIPES_FILE: &str = "/stock/recipes/file";
 const ORDERS: &str = "/stock/orders";
 const WARNINGS: &str = "/stock/warnings";
 const SUPPLIERS: &str = "/stock/suppliers";
+pub(crate) const SUPPLIER_AREA: ListArea =
+    ListArea { name: crate::suppliers::LIST.name, title: "tab-suppliers", href: SUPPLIERS, right: ViewStock };
 const DEBTS: &str = "/stock/debts";
 const PLACES: &str = "/stock/places";
 const MARGINS: &str = "/stock/margins";

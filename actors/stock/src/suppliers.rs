@@ -8,14 +8,18 @@ use domain::require;
 use domain::stock::document::StockDocument;
 use domain::validation::{ValidationError, check_count, check_range, check_text};
 use migrations::stock::stock_supplier;
+use program::records::{Author, RecordChange, RecordList, RecordState};
+use program::recovery::RedoOutcome;
 use schemars::JsonSchema;
-use sea_orm::{DbErr, EntityTrait, FromQueryResult};
+use sea_orm::{DatabaseTransaction, DbErr, EntityTrait, FromQueryResult};
 use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 
 use crate::rows::values;
 use crate::rules::document::{TEXT_CHARS_MAX, check_optional_text};
 use crate::{Stock, StockError, StockTransaction};
 
+pub(crate) const LIST: RecordList = RecordList::new("suppliers");
 const SUPPLIERS_MAX: usize = 10_000;
 const NAME_CHARS_MAX: usize = 200;
 const DAYS_MAX: u32 = 365;
@@ -65,6 +69,12 @@ impl Default for Supplier {
 }
 
 impl Supplier {
+    fn for_log(&self) -> Value {
+        let mut fields = json!(self);
+        fields["id"] = Value::Null;
+        fields
+    }
+
     fn check(&self, all: &BTreeMap<String, Supplier>) -> Result<(), ValidationError> {
         check_text("name", &self.name, NAME_CHARS_MAX)?;
         check_optional_text("tax_number", &self.tax_number, TEXT_CHARS_MAX)?;
@@ -138,33 +148,56 @@ pub(crate) async fn of_document(db: &dyn Executor, document: &StockDocument) -> 
     if document.kind.has_supplier() { find(db, &document.party).await } else { Ok(None) }
 }
 
+async fn write(transaction: &DatabaseTransaction, supplier: Supplier) -> Result<(), DbErr> {
+    let Supplier { id, name, tax_number, contact, email, address, lead_days, interval_days, payment_days } = supplier;
+    let mut row = values![id, name, tax_number, contact, i64::from(lead_days)];
+    row.extend(values![i64::from(interval_days), email, address, payment_days.map(i64::from)]);
+    bulk::write(transaction, &SUPPLIER, row).await
+}
+
 impl StockTransaction {
     /// Returns the supplier's id, which is a number.
-    pub(crate) async fn put_supplier(&self, supplier: Supplier) -> Result<i64, StockError> {
+    pub(crate) async fn put_supplier(&self, who: &str, supplier: Supplier) -> Result<i64, StockError> {
         let transaction = &self.transaction;
         let all = all(transaction).await?;
         supplier.check(&all)?;
 
-        let Supplier { id, name, tax_number, contact, email, address, lead_days, interval_days, payment_days } =
-            supplier;
+        let before = all.get(&supplier.id).map_or(Value::Null, Supplier::for_log);
         let highest = all.keys().filter_map(|id| id.parse().ok()).max().unwrap_or(0);
-        let id = match id.parse() {
+        let id = match supplier.id.parse() {
             Ok(id) => id,
             Err(_) => db::counters::next(transaction, "supplier", highest).await?,
         };
-        let mut row = values![id.to_string(), name, tax_number, contact, i64::from(lead_days)];
-        row.extend(values![i64::from(interval_days), email, address, payment_days.map(i64::from)]);
-        bulk::write(transaction, &SUPPLIER, row).await?;
+        let supplier = Supplier { id: id.to_string(), ..supplier };
+        let after = supplier.for_log();
+        let state = RecordState { id: id.to_string(), stored: json!(supplier) };
+        write(transaction, supplier).await?;
+
+        let author = Author { who, at_ms: self.clock.now_ms() };
+        LIST.announce(transaction, &self.events, RecordChange { author, before: &before, after: &after, state })
+            .await?;
         Ok(id)
     }
 }
 
 impl Stock {
-    /// Returns its id.
+    /// Returns its id. The log of changes names nobody.
     pub async fn put_supplier(&self, supplier: Supplier) -> Result<String, StockError> {
+        self.put_supplier_as("", supplier).await
+    }
+
+    pub(crate) async fn put_supplier_as(&self, who: &str, supplier: Supplier) -> Result<String, StockError> {
         let change = self.begin().await?;
-        let id = change.put_supplier(supplier).await?;
+        let id = change.put_supplier(who, supplier).await?;
         change.transaction.commit().await?;
         Ok(id.to_string())
+    }
+
+    /// Puts back a supplier that was added or changed after the backup.
+    pub(crate) async fn redo_supplier(&self, state: RecordState) -> Result<RedoOutcome, DbErr> {
+        let Ok(supplier) = serde_json::from_value(state.stored) else { return Ok(RedoOutcome::Lost) };
+        let change = self.begin().await?;
+        write(&change.transaction, supplier).await?;
+        change.transaction.commit().await.map(|()| RedoOutcome::Done)
     }
 }

@@ -1,5 +1,7 @@
 //! The features of a store server, and what each needs from the others.
 
+use program::records::{self, Records};
+use scales::printing::printers::LabelPrinter;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -38,6 +40,7 @@ pub fn all() -> Vec<Feature<StoreDeps>> {
         Feature::new(print::RECOVERY, printing).section::<print::remote::PrintSettings>("print"),
         Feature::new(tickets::RECOVERY, venue).section::<tickets::tree::TicketSettings>("tickets"),
         Feature::after_links(scales::RECOVERY, scales),
+        records::feature::<LabelPrinter, _>(),
         Feature::after_links(backoffice::DAYS_RECOVERY, business_days),
         Feature::new(backoffice::RECOVERY, sales),
         Feature::new(receipts::RECOVERY, |context, deps: &StoreDeps| {
@@ -125,6 +128,7 @@ fn scales(context: &mut NodeContext, deps: &StoreDeps, links: &DownlinksHandle) 
         clock,
         shop: deps.shop.subscribe(),
         scales,
+        label_printers: Records::of(context),
         label_jobs: LabelJobs::default(),
     })))
 }

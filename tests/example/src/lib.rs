@@ -1,6 +1,8 @@
 //! The smallest whole feature, to copy from: it lists unusually large receipts. It has a setting, an actor, a
 //! page in three languages and a command, and joins a head office or a store server by the row `example::feature()`.
 
+pub mod limits;
+
 use std::io::Write;
 use std::process::ExitCode;
 use std::sync::LazyLock;

@@ -105,7 +105,6 @@ area-users = Users
 area-tokens = Tokens
 area-accounts = Customer accounts
 area-alarms = Alarms
-area-label-printers = Label printers
 area-upgrades = Upgrades
 area-menu = Menu
 area-programme = Programme

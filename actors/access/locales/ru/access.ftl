@@ -105,7 +105,6 @@ area-users = Пользователи
 area-tokens = Токены
 area-accounts = Счета покупателей
 area-alarms = Тревоги
-area-label-printers = Принтеры этикеток
 area-upgrades = Обновления
 area-menu = Меню
 area-programme = Репертуар

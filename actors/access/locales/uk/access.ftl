@@ -105,7 +105,6 @@ area-users = Користувачі
 area-tokens = Токени
 area-accounts = Рахунки покупців
 area-alarms = Тривоги
-area-label-printers = Принтери етикеток
 area-upgrades = Оновлення
 area-menu = Меню
 area-programme = Репертуар

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
+use web::settings_list::ServedList;
 
 use actix_web::web::Query;
 use db::QueryExt;
@@ -49,7 +50,7 @@ struct LogArea {
     undo_route: Option<&'static str>,
 }
 
-const AREAS: [LogArea; 25] = [
+const AREAS: [LogArea; 24] = [
     LogArea { name: "business", right: ViewStores, is_shared: true, undo_route: None },
     LogArea { name: "items", right: ViewCatalogue, is_shared: true, undo_route: Some("/catalogue/undo") },
     LogArea { name: "prices", right: ViewCatalogue, is_shared: false, undo_route: None },
@@ -70,7 +71,6 @@ const AREAS: [LogArea; 25] = [
     LogArea { name: "online-sales", right: ViewSales, is_shared: false, undo_route: None },
     LogArea { name: "reservations", right: ViewSales, is_shared: false, undo_route: None },
     LogArea { name: "alarms", right: ViewStores, is_shared: true, undo_route: None },
-    LogArea { name: "label_printers", right: ViewStores, is_shared: false, undo_route: None },
     LogArea { name: "upgrades", right: ViewStores, is_shared: false, undo_route: None },
     LogArea { name: "saved_reports", right: ManageUsers, is_shared: false, undo_route: None },
     LogArea { name: "exchange", right: ManageUsers, is_shared: false, undo_route: None },
@@ -117,11 +117,17 @@ pub(super) struct ChangeQuery {
 }
 
 fn readable_areas(page: &Page<impl Sized, AccessState>) -> impl Iterator<Item = LogArea> {
-    AREAS.into_iter().filter(|area| page.may(area.right))
+    let lists = page.site.lists(page.l10n.language()).filter(|list| list.is_logged_here);
+    let lists =
+        lists.map(|list| LogArea { name: list.area.name, right: list.area.right, is_shared: true, undo_route: None });
+    AREAS.into_iter().chain(lists).filter(|area| page.may(area.right))
 }
 
-fn area_label(l10n: &Localizer, area: &str) -> String {
-    l10n.tr(&format!("area-{}", area.replace('_', "-")))
+fn area_label(page: &Page<impl Sized, AccessState>, area: &str) -> String {
+    match page.site.list(page.l10n.language(), area) {
+        Some(list) => list.title(),
+        None => page.tr(&format!("area-{}", area.replace('_', "-"))),
+    }
 }
 
 /// Matches the entries that the visitor may read and that fit the query, apart from its text.
@@ -205,7 +211,8 @@ impl ChangeLogEntry {
     }
 
     fn differences(&self, page: &Page<impl Sized, AccessState>) -> Vec<Difference> {
-        let wording = Wording { l10n: &page.l10n, site: None, rights: &page.site.rights };
+        let l10n = self.list(page).map_or(page.l10n, |list| list.l10n);
+        let wording = Wording { l10n: &l10n, site: None, rights: &page.site.rights };
         let mut all = wording.differences(&self.fields);
         all.retain(|difference| difference.before != difference.after || difference.before == HIDDEN);
         all
@@ -215,12 +222,14 @@ impl ChangeLogEntry {
         if self.who.is_empty() { l10n.tr("by-command") } else { self.who.clone() }
     }
 
-    fn title(&self, l10n: &Localizer) -> String {
-        format!(
-            "{}: {}",
-            area_label(l10n, &self.area),
-            [self.subject.as_str(), &self.name].join(" · ").trim_end_matches([' ', '·'])
-        )
+    fn list(&self, page: &Page<impl Sized, AccessState>) -> Option<ServedList> {
+        page.site.list(page.l10n.language(), &self.area)
+    }
+
+    /// The id of a list's record means nothing to people.
+    fn title(&self, page: &Page<impl Sized, AccessState>) -> String {
+        let subject = if self.list(page).is_some() { "" } else { &self.subject };
+        format!("{}: {}", area_label(page, &self.area), dotted(&[subject, &self.name]))
     }
 
     fn record_address(&self, page: &ChangeLogPage) -> Option<String> {
@@ -235,7 +244,7 @@ impl ChangeLogEntry {
             ("accounts", owner) if self.subject.parse::<u64>().is_ok() => {
                 ("/accounts/{owner}", format!("/accounts/{owner}"))
             }
-            _ => return None,
+            (_, id) => self.list(page).map(|list| (list.area.href, format!("{}?id={id}", list.area.href)))?,
         };
         page.site.leads_to(route, &page.principal).then_some(address)
     }
@@ -280,7 +289,7 @@ pub(super) async fn page(page: ChangeLogPage, query: Query<Lenient<ChangeQuery>>
         .text(l10n.tr("column-who"), |entry| entry.who(l10n))
         .text(l10n.tr("column-what"), |entry| Cell {
             link: entry.record_address(&page),
-            ..Cell::text(entry.title(l10n)).tone("wide")
+            ..Cell::text(entry.title(&page)).tone("wide")
         })
         .text(l10n.tr("column-action"), |entry| l10n.word(&entry.action))
         .text(l10n.tr("column-change"), |entry| Cell::text(entry.summary(&page)).tone("wide"));
@@ -298,7 +307,7 @@ pub(super) async fn page(page: ChangeLogPage, query: Query<Lenient<ChangeQuery>>
 fn search_form(page: &ChangeLogPage, query: &ChangeQuery) -> Form {
     let l10n = &page.l10n;
     let mut areas = vec![choice("", l10n.tr("area-all"))];
-    areas.extend(readable_areas(page).map(|area| choice(area.name, area_label(l10n, area.name))));
+    areas.extend(readable_areas(page).map(|area| choice(area.name, area_label(page, area.name))));
     let fields = vec![
         Field::new("area", l10n.tr("changes-area"), FieldKind::Choice(areas)).optional().with(&query.area),
         Field::new("subject", l10n.tr("changes-subject"), FieldKind::Text).optional().with(&query.subject),
@@ -336,7 +345,7 @@ pub(super) async fn entry(page: ChangeLogPage, query: Query<Lenient<ChangeQuery>
     } else {
         section.note = l10n.tr("undo-not-here");
     }
-    page.render_sheet(&entry.title(l10n), CHANGES, &PageLayout { sections: vec![section], ..PageLayout::default() })
+    page.render_sheet(&entry.title(&page), CHANGES, &PageLayout { sections: vec![section], ..PageLayout::default() })
 }
 
 pub(super) async fn api(page: ChangeLogPage, query: Query<Lenient<ChangeQuery>>) -> JsonResult<ChangeList> {

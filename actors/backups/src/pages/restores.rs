@@ -82,11 +82,21 @@ fn actions_table(page: &BackupsPage, server: &RunningServer, actions: &[TrailAct
         code => l10n.tr_with("restored-store", [("name", page.site.directory().store_name(code).into())]),
     };
 
+    let list_of = |action: &TrailAction| page.site.list(l10n.language(), &action.area);
     let table = TableOf::new(title, actions)
         .text(l10n.tr("column-at"), |action| l10n.time(action.at_ms, &page.clock))
         .text(l10n.tr("column-who"), |action| who(action))
-        .text(l10n.tr("column-what"), |action| Cell::text(what(l10n, action)).tone("wide"))
+        .text(l10n.tr("column-what"), |action| {
+            let text = match list_of(action).zip(action.logged.as_ref()) {
+                Some((list, logged)) => {
+                    format!("{}: {} ({})", list.title(), logged.name, l10n.word(&action.verb).to_lowercase())
+                }
+                None => what(l10n, action),
+            };
+            Cell::text(text).tone("wide")
+        })
         .text(l10n.tr("column-details"), |action| {
+            let l10n = &list_of(action).map_or(*l10n, |list| list.l10n);
             Cell::text(details(Wording { l10n, site: Some(&page.site), rights: &page.site.rights }, action))
                 .tone("wide")
         });
@@ -116,7 +126,7 @@ pub(super) fn declarations(page: &BackupsPage) -> Section {
     let row = |title: &str, topics: fn(&FeatureRecovery) -> &'static [&'static str]| {
         let mut seen = std::collections::BTreeSet::new();
         let topics = recoveries.iter().flat_map(topics).filter(|topic| seen.insert(**topic));
-        (page.tr(title), Vec::from_iter(topics.map(|topic| page.tr(&format!("topic-{topic}")))).join("; "))
+        (page.tr(title), Vec::from_iter(topics.map(|topic| topic_text(page, topic))).join("; "))
     };
     let mut section = Section::new(page.tr("declared")).folded().note(page.tr("declared-note"));
     section.facts = vec![
@@ -125,4 +135,11 @@ pub(super) fn declarations(page: &BackupsPage) -> Section {
         row("declared-lost", |recovery| recovery.loses),
     ];
     section
+}
+
+fn topic_text(page: &BackupsPage, topic: &str) -> String {
+    match page.site.list(page.l10n.language(), topic) {
+        Some(list) => list.title().to_lowercase(),
+        None => page.tr(&format!("topic-{topic}")),
+    }
 }

@@ -61,7 +61,8 @@ impl LoggedChange {
         LoggedChange { redo: Some(redo), ..self }
     }
 
-    fn is_empty(&self) -> bool {
+    /// Tells whether the log leaves it out, because nothing differs.
+    pub fn is_empty(&self) -> bool {
         self.action == "changed" && self.fields.is_empty()
     }
 

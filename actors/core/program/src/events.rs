@@ -39,6 +39,8 @@ pub enum EventKind {
     ReservationChanged,
     #[strum(serialize = "ticket_order.changed")]
     TicketOrderChanged,
+    #[strum(serialize = "setting.changed")]
+    SettingChanged,
 }
 
 impl EventKind {

@@ -13,6 +13,7 @@ pub mod idempotency;
 pub mod mail;
 mod memory;
 pub mod page_relay;
+pub mod records;
 pub mod recovery;
 pub mod report_command;
 pub mod secrets;

@@ -175,8 +175,14 @@ for (const [index, list] of [...document.querySelectorAll("datalist[data-column]
   for (const input of inputs ?? []) input.setAttribute("list", list.id);
 }
 
-for (const [index, field] of [...document.querySelectorAll("[data-options]")].entries()) {
-  const id = `options-${index}`;
+let pickerCount = 0;
+
+/**
+ * @param {Element} field
+ * @returns {void}
+ */
+function attachOptions(field) {
+  const id = `options-${pickerCount++}`;
   if (field instanceof HTMLInputElement && !field.dataset.separator) {
     const list = document.body.appendChild(create("datalist", { id }));
     field.setAttribute("list", id);
@@ -188,6 +194,8 @@ for (const [index, field] of [...document.querySelectorAll("[data-options]")].en
     attachPicker(field, id);
   }
 }
+
+document.querySelectorAll("[data-options]").forEach(attachOptions);
 
 /**
  * Writes under each input of a table the name of the code that it holds.
@@ -206,6 +214,80 @@ async function showNames(inputs) {
 
 for (const table of document.querySelectorAll("table")) {
   const inputs = [...table.querySelectorAll("input")].filter((input) => input.dataset.options);
-  for (const input of inputs) input.addEventListener("change", () => showNames([input]));
-  if (inputs.length > 0) showNames(inputs);
+  if (inputs.length === 0) continue;
+  table.addEventListener("change", ({ target }) => {
+    if (target instanceof HTMLInputElement && target.dataset.options) showNames([target]);
+  });
+  showNames(inputs);
+}
+
+/** @type {(row: HTMLTableRowElement) => boolean} */
+const isBlank = (row) => [...row.querySelectorAll("input")].every((input) => input.value.trim() === "");
+
+/** @type {(table: HTMLTableElement) => HTMLTableRowElement[]} */
+const shownRows = (table) => [...table.tBodies[0].rows].filter((row) => !row.classList.contains("spare"));
+
+/**
+ * Returns the blank row at the end of a form's table, and first adds one if the last row has been typed in.
+ * @param {HTMLTableElement} table
+ * @param {HTMLTableRowElement} pattern
+ * @returns {HTMLTableRowElement}
+ */
+function blankRow(table, pattern) {
+  const last = shownRows(table).at(-1);
+  if (last && isBlank(last)) return last;
+  let row = [...table.tBodies[0].rows].find((row) => row.classList.contains("spare"));
+  if (!row) {
+    row = table.tBodies[0].appendChild(/** @type {HTMLTableRowElement} */ (pattern.cloneNode(true)));
+    row.querySelectorAll("[data-options]").forEach(attachOptions);
+  }
+  row.classList.remove("spare");
+  return row;
+}
+
+/**
+ * @param {HTMLTableElement} table
+ * @returns {void}
+ */
+function numberRows(table) {
+  for (const row of table.tBodies[0].rows) {
+    const number = String(row.sectionRowIndex + 1);
+    row.cells[0].textContent = number;
+    for (const part of row.querySelectorAll("[aria-label]")) part.ariaLabel = part.ariaLabel?.replace(/\d+$/, number) ?? "";
+  }
+}
+
+// A form's table shows its filled rows and one blank one. Each row has a button that removes it.
+for (const table of document.querySelectorAll("table")) {
+  const { addRow, removeRow } = table.dataset;
+  const rows = [...(table.tBodies[0]?.rows ?? [])];
+  if (!addRow || rows.length === 0) continue;
+  table.tHead?.rows[0].insertCell();
+  for (const row of rows) {
+    const remove = create("button", { type: "button", className: "row-remove", textContent: "×", ariaLabel: `${removeRow} 0` });
+    row.insertCell().append(remove);
+  }
+  const pattern = /** @type {HTMLTableRowElement} */ (rows[rows.length - 1].cloneNode(true));
+  const keepBlankRow = () => {
+    const row = blankRow(table, pattern);
+    numberRows(table);
+    return row;
+  };
+  numberRows(table);
+
+  table.addEventListener("input", ({ target }) => {
+    if (target instanceof Element && target.closest("tr") === shownRows(table).at(-1)) keepBlankRow();
+  });
+  table.addEventListener("click", ({ target }) => {
+    const row = target instanceof Element && target.closest(".row-remove")?.closest("tr");
+    if (!row) return;
+    const index = row.sectionRowIndex;
+    row.remove();
+    const blank = keepBlankRow();
+    (shownRows(table)[index] ?? blank).querySelector("input")?.focus();
+    table.dispatchEvent(new Event("input", { bubbles: true }));
+  });
+  const add = create("button", { type: "button", className: "row-add", textContent: addRow });
+  add.addEventListener("click", () => keepBlankRow().querySelector("input")?.focus());
+  table.after(add);
 }

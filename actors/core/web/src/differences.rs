@@ -42,7 +42,8 @@ pub fn of_form(form: &FormData) -> Map<String, Value> {
     rows_by_field.into_iter().map(|(name, rows)| (name.to_owned(), json!([null, texts(rows)]))).collect()
 }
 
-/// A field is called by the text `field-…` of `l10n`, else by that of any feature of `site`, else by its name.
+/// A field is called by the text `field-…` of `l10n`, else by that of any feature of `site`, else by its column's text,
+/// else by its name.
 #[derive(Clone, Copy)]
 pub struct Wording<'a> {
     pub l10n: &'a Localizer,
@@ -63,12 +64,12 @@ impl Wording<'_> {
 
     fn text(self, kind: &str, name: &str) -> String {
         let key = format!("{kind}-{}", name.replace('_', "-"));
-        self.l10n.find(&key).or_else(|| self.site?.find_text(self.l10n.language(), &key)).unwrap_or_else(
-            || match kind {
-                "role" => self.l10n.word(name),
-                _ => humanise(name),
-            },
-        )
+        let of_site = || self.site?.find_text(self.l10n.language(), &key);
+        let of_column = || self.l10n.find(&key.replace("field-", "column-"));
+        self.l10n.find(&key).or_else(of_site).or_else(of_column).unwrap_or_else(|| match kind {
+            "role" => self.l10n.word(name),
+            _ => humanise(name),
+        })
     }
 
     fn compare(self, path: &str, field: &str, old: &Value, new: &Value, differences: &mut Vec<Difference>) {

@@ -185,16 +185,34 @@ fn rows(form_data: &FormData, field: &Field, columns: &[Choice]) -> Vec<Vec<Stri
     (0..count).map(row).filter(|row| row.iter().any(|text| !text.is_empty())).collect()
 }
 
-/// Parse the form into JSON. The refusal points at the first invalid field.
+/// Parses the form into JSON. The refusal points at every invalid field.
 pub fn read(l10n: &Localizer, fields: &[Field], form_data: &FormData) -> Result<Map<String, Value>, HttpError> {
     let mut object = Map::new();
+    let mut refusals = Vec::new();
     let mut group = None;
     for field in fields {
         group = field.heading.as_deref().or(group);
-        let value = value(field, form_data).map_err(|invalid| invalid.refusal(l10n, group, field))?;
-        object.insert(field.name.clone(), value);
+        match value(field, form_data) {
+            Ok(value) => drop(object.insert(field.name.clone(), value)),
+            Err(invalid) => refusals.push(invalid.refusal(l10n, group, field)),
+        }
     }
-    Ok(object)
+    if refusals.is_empty() { Ok(object) } else { Err(HttpError::of_fields(refusals)) }
+}
+
+/// Refuses what a struct's own checks have found, with each reason at its field.
+pub fn refuse_invalid(l10n: &Localizer, fields: &[Field], errors: &[ValidationError]) -> HttpError {
+    let refusal = |invalid: &ValidationError| {
+        let reason = explain(l10n, invalid);
+        let label =
+            fields.iter().find(|field| field.name == invalid.field).map_or(&invalid.field, |field| &field.label);
+        if label.is_empty() {
+            HttpError::against_rules(as_sentence(&reason))
+        } else {
+            HttpError::invalid_field(l10n, &invalid.field, label, &reason)
+        }
+    };
+    HttpError::of_fields(errors.iter().map(refusal).collect())
 }
 
 /// The rows of a [`FieldKind::Rows`] field among the values that [`read`] gives.

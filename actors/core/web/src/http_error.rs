@@ -30,7 +30,7 @@ pub struct HttpError {
     code: &'static str,
     text: String,
     /// Arguments of the Fluent text.
-    args: Vec<(&'static str, String)>,
+    args: Box<[(&'static str, String)]>,
     /// The missing right is named only when the language is known.
     right: Option<Right>,
     /// The Fluent key, if it is not derived from the code.
@@ -40,7 +40,7 @@ pub struct HttpError {
     form: ErrorFormat,
     /// The visitor comes back to this address after signing in.
     next: Box<str>,
-    pub(crate) field: Option<Box<FieldError>>,
+    pub(crate) fields: Box<[FieldError]>,
 }
 
 /// A refused form shows the reason under the field that is at fault.
@@ -73,7 +73,7 @@ impl HttpError {
 
     /// A refusal with a fixed text, which `kit.ftl` has under its code.
     fn of_kit(status: StatusCode, code: &'static str, args: Vec<(&'static str, String)>) -> HttpError {
-        HttpError { status, code, args, ..HttpError::default() }.with_english_text()
+        HttpError { status, code, args: args.into(), ..HttpError::default() }.with_english_text()
     }
 
     fn with_english_text(self) -> HttpError {
@@ -93,12 +93,12 @@ impl HttpError {
     pub(crate) fn token_expired(expiry_ms: i64) -> HttpError {
         let day = chrono::DateTime::from_timestamp_millis(expiry_ms).unwrap_or_default().date_naive();
         let refusal = HttpError::new(StatusCode::UNAUTHORIZED, "OS-1001", "");
-        HttpError { key: Some("refusal-token-expired"), args: vec![("day", day.to_string())], ..refusal }
+        HttpError { key: Some("refusal-token-expired"), args: [("day", day.to_string())].into(), ..refusal }
             .with_english_text()
     }
 
     pub fn right_missing(principal: &Principal, right: Right) -> HttpError {
-        let args = vec![("name", principal.name.clone())];
+        let args = [("name", principal.name.clone())].into();
         let refusal = HttpError::new(StatusCode::FORBIDDEN, "OS-1002", "");
         HttpError { args, right: Some(right), ..refusal }.with_english_text()
     }
@@ -167,7 +167,14 @@ impl HttpError {
     /// A form with several tables also names the table, as in "3.passes.price".
     #[must_use]
     pub fn at_field(self, name: &str, reason: &str) -> HttpError {
-        HttpError { field: Some(Box::new(FieldError { name: name.to_owned(), reason: reason.to_owned() })), ..self }
+        HttpError { fields: [FieldError { name: name.to_owned(), reason: reason.to_owned() }].into(), ..self }
+    }
+
+    /// Joins the refusals of several fields, so that a form shows them all at once.
+    pub(crate) fn of_fields(refusals: Vec<HttpError>) -> HttpError {
+        let text = Vec::from_iter(refusals.iter().map(HttpError::text)).join("\n");
+        let fields = refusals.into_iter().flat_map(|refusal| refusal.fields).collect();
+        HttpError { fields, ..HttpError::against_rules(text) }
     }
 
     pub fn too_large(text: impl Into<String>) -> HttpError {
@@ -221,7 +228,7 @@ impl HttpError {
     /// The sentence in the visitor's language: fixed texts are translated here, others by their callers.
     pub fn message(&self, l10n: &Localizer) -> String {
         let key = self.key.map_or_else(|| format!("refusal-{}", self.code.to_lowercase()), str::to_owned);
-        let mut args = self.args.clone();
+        let mut args = self.args.to_vec();
         args.extend(self.right.map(|right| ("right", right.label(l10n))));
         l10n.find_with_args(&key, &args).unwrap_or_else(|| self.text.clone())
     }

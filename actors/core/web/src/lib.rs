@@ -53,6 +53,7 @@ pub mod rights;
 mod route_scope;
 pub mod routes;
 pub mod server;
+pub mod settings_list;
 pub mod shell_pages;
 pub mod sign_in;
 pub mod site;

@@ -101,6 +101,14 @@ impl<R, G: AppState> Page<R, G> {
         Page { principal, site, l10n, app_state, authenticator, relayed_at, right: PhantomData }
     }
 
+    /// Makes the same visitor's page of another feature of this node.
+    pub fn in_feature<H: AppState>(&self) -> Result<Page<R, H>, HttpError> {
+        let page = Page::<(), H>::of_feature(self.site.clone(), self.principal.clone())?;
+        let Page { principal, site, l10n, app_state, .. } = page;
+        let authenticator = self.authenticator.clone();
+        Ok(Page { principal, site, l10n, app_state, authenticator, relayed_at: self.relayed_at, right: PhantomData })
+    }
+
     /// Returns the time at the server that was visited, which is a store's if the request was relayed.
     pub fn visited_at(&self) -> DateTime<FixedOffset> {
         self.relayed_at.unwrap_or_else(|| self.site.clock.now())

@@ -1,5 +1,6 @@
 //! A node as its visitors see it, and the features that bring its pages.
 
+use crate::settings_list::{ListArea, ServedList};
 use std::any::Any;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -72,6 +73,7 @@ pub struct Pages {
     figures: Option<FigureSource>,
     pub(crate) contributor: Option<Contributor>,
     reports: ReportRegistry,
+    lists: Vec<ListArea>,
     observer: Option<RequestObserver>,
     origin: Option<StoreOrigin>,
 }
@@ -104,6 +106,7 @@ impl Pages {
             figures: None,
             contributor: None,
             reports: ReportRegistry::default(),
+            lists: Vec::new(),
             observer: None,
             origin: None,
         }
@@ -139,6 +142,12 @@ impl Pages {
     #[must_use]
     pub fn reports(mut self, reports: ReportRegistry) -> Pages {
         self.reports.merge(reports);
+        self
+    }
+
+    #[must_use]
+    pub fn with_list(mut self, list: ListArea) -> Pages {
+        self.lists.push(list);
         self
     }
 
@@ -303,6 +312,18 @@ impl Site {
     /// The text of the first feature that has this key.
     pub(crate) fn find_text(&self, language: Language, key: &str) -> Option<String> {
         self.features.iter().find_map(|feature| Localizer::new(feature.texts, language).find(key))
+    }
+
+    pub fn lists(&self, language: Language) -> impl Iterator<Item = ServedList> {
+        self.features.iter().flat_map(move |feature| {
+            let l10n = Localizer::new(feature.texts, language).for_page();
+            feature.lists.iter().map(move |&area| ServedList { area, l10n, is_logged_here: feature.origin.is_none() })
+        })
+    }
+
+    /// Returns the list whose changes are logged under `area`.
+    pub fn list(&self, language: Language, area: &str) -> Option<ServedList> {
+        self.lists(language).find(|list| list.area.name == area)
     }
 
     /// Returns the lines that the visitor may follow, in the order of the features.

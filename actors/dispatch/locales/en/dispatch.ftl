@@ -120,3 +120,4 @@ event-menu-changed = Changes of the menu
 event-items-changed = Changes of items
 event-prices-changed = Price changes that are published or ended
 event-ticket-order-changed = Changes of online orders of tickets
+event-setting-changed = Changes of suppliers, partners and other lists of settings

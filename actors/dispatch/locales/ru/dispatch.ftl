@@ -120,3 +120,4 @@ event-menu-changed = Изменения меню
 event-items-changed = Изменения товаров
 event-prices-changed = Опубликованные и завершённые переоценки
 event-ticket-order-changed = Изменения онлайн-заказов билетов
+event-setting-changed = Изменения поставщиков, партнёров и других списков настроек

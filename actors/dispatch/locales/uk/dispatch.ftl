@@ -120,3 +120,4 @@ event-menu-changed = Зміни меню
 event-items-changed = Зміни товарів
 event-prices-changed = Опубліковані й завершені переоцінки
 event-ticket-order-changed = Зміни онлайн-замовлень квитків
+event-setting-changed = Зміни постачальників, партнерів та інших списків налаштувань

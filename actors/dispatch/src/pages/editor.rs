@@ -6,9 +6,12 @@ use domain::validation::ValidationError;
 use domain::validation_error;
 use domain::word::word_of;
 use program::events::EventKind;
+use program::events::EventPublisher;
+use program::records::Author;
 use ring::rand::SystemRandom;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+use std::sync::Arc;
 use strum::VariantArray;
 use web::address::with_query;
 use web::body::FormBody;
@@ -205,12 +208,12 @@ impl OpenChannel {
         let is_removal = forms::text(sent, ACTION) == "remove" && self.stored.is_some();
         let after = if is_removal { None } else { Some(self.read(page, sent)?) };
         let edit = ChannelEdit { before: self.stored.as_ref(), after: after.as_ref() };
-        page.outbox.channels.apply(edit, &page.principal.name, page.clock.now_ms()).await.map_err(
-            |error| match error {
-                ChannelEditError::Invalid(invalid) => self.refusal(&page.l10n, &invalid),
-                ChannelEditError::Database(error) => HttpError::internal(error),
-            },
-        )?;
+        let author = Author { who: &page.principal.name, at_ms: page.clock.now_ms() };
+        let events = EventPublisher::new(Arc::new(page.outbox.clone()));
+        page.outbox.channels.apply(edit, author, events).await.map_err(|error| match error {
+            ChannelEditError::Invalid(invalid) => self.refusal(&page.l10n, &invalid),
+            ChannelEditError::Database(error) => HttpError::internal(error),
+        })?;
         Ok(match after {
             Some(hook @ StoredChannel::Webhook(_)) if self.stored.is_none() => {
                 self.kind.address(&hook.id()) + "&saved=true"

@@ -1,6 +1,7 @@
 //! Adds, changes and removes a partner. Its name and format stay, because its journal depends on them.
 
 use actix_web::web::Query;
+use program::records::Author;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use web::address::with_query;
@@ -165,7 +166,8 @@ impl OpenPartner {
         let after = if is_removal { Value::Null } else { self.read(page, sent)? };
 
         let edit = PartnerEdit { name, before: &self.stored, after };
-        page.book.apply(edit, &page.principal.name, page.clock.now_ms()).await.map_err(|error| match error {
+        let author = Author { who: &page.principal.name, at_ms: page.clock.now_ms() };
+        page.book.apply(edit, author).await.map_err(|error| match error {
             PartnerEditError::Conflict => {
                 HttpError::conflict(page.tr(if self.is_new() { "partner-taken" } else { "stale-form" }))
             }

@@ -4,6 +4,7 @@ use std::ops::{Range, RangeInclusive};
 
 use devices::label_printer::barcode::LinearBarcode;
 use devices::label_printer::image::{LabelImage, PlacedBarcode, PlacedBitmap};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use typeface::FontWeight;
 
@@ -33,7 +34,8 @@ const SHELF_PRICE: Range<f32> = 0.28..0.60;
 const SHELF_DETAILS: Range<f32> = 0.59..0.70;
 const SHELF_BARS: Range<f32> = 0.73..1.0;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(inline)]
 pub enum PrintResolution {
     #[serde(rename = "203")]
     Dpi203,

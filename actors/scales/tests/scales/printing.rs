@@ -99,7 +99,9 @@ async fn store_admin(shop: &mut Shop) -> Visitor {
 }
 
 async fn new_printer(visitor: &Visitor, name: &str, address: &str) -> FilledForm {
-    FilledForm::on(&visitor.page(PRINTERS).await, PRINTERS).with("name", name).with("address", address)
+    FilledForm::on(&visitor.page(&format!("{PRINTERS}?new=true")).await, PRINTERS)
+        .with("name", name)
+        .with("address", address)
 }
 
 /// Posts a delivery, and returns the form with which its page asks for labels.
@@ -184,15 +186,16 @@ fn the_owner_of_a_single_shop_sets_up_a_printer_and_replaces_shelf_labels() {
 
         let form = new_printer(&owner, "Counter", &printer.address).await;
         for (field, value, why) in [
-            ("address", "printer:port", "The address must be a host"),
-            ("address", "two words", "The address must be a host"),
+            ("address", "printer:port", "Address: it must be a host"),
+            ("address", "two words", "Address: it must be a host"),
             ("width_mm", "29", "from 30 to 104 mm"),
             ("height_mm", "tall", "not a whole number"),
         ] {
             assert!(refusal(form.clone().with(field, value).press(&owner, "add").await).contains(why), "{value}");
         }
         form.press(&owner, "add").await.unwrap();
-        assert_eq!(refusal(form.press(&owner, "add").await), "Another printer has this name.");
+        let namesake = new_printer(&owner, "COUNTER", "").await;
+        assert_eq!(refusal(namesake.press(&owner, "add").await), "Name: another entry has this name.");
         let address = format!("{PRINTERS}?id={}", between(&owner.page(PRINTERS).await, "printers?id=", "\""));
         let settings = FilledForm::on(&owner.page(&address).await, PRINTERS);
         settings.clone().with("resolution", "300").press(&owner, "save").await.unwrap();

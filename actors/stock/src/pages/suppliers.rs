@@ -10,7 +10,7 @@ use web::body::FormBody;
 use web::forms::lenient::Lenient;
 use web::forms::{Choice, FieldKind, Form, button, choice};
 use web::page::Page;
-use web::page_layout::Section;
+use web::page_layout::{Section, redirect};
 use web::report::ReportBuilder;
 
 use super::context::{StockContext, ViewQuery};
@@ -149,6 +149,7 @@ pub(super) async fn act(
 ) -> PageResult {
     let context = &StockContext::new(page.erase_right(), SUPPLIERS, view);
     match save(context, &query, &form).await {
+        Ok(next) if form.action == SupplierAction::Supplier => Ok(redirect(&next)),
         Ok(next) => Ok(context.note_and_redirect(form.pairs, &next)),
         Err(error) => {
             context.refuse_form(error.into(), form.pairs)?;
@@ -175,7 +176,7 @@ async fn save(context: &StockContext, query: &SupplierQuery, form: &SupplierForm
             lead_days: days("lead_days", &form.lead_days)?,
             interval_days: days("interval_days", &form.interval_days)?,
         };
-        context.stock().put_supplier(supplier).await?;
+        context.stock().put_supplier_as(&context.principal.name, supplier).await?;
     }
     Ok(with_query(SUPPLIERS, [("done", "saved")]))
 }

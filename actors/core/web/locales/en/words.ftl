@@ -95,3 +95,5 @@ word-stop = stop
 word-resume = resume
 word-start = start
 word-self-checkout = Self-checkout
+word-archived = Archived
+word-unarchived = Taken from the archive

@@ -95,3 +95,5 @@ word-stop = остановить
 word-resume = продолжить
 word-start = запустить
 word-self-checkout = Самообслуживание
+word-archived = Убрано в архив
+word-unarchived = Возвращено из архива

@@ -95,3 +95,5 @@ word-stop = зупинити
 word-resume = продовжити
 word-start = запустити
 word-self-checkout = Самообслуговування
+word-archived = Прибрано до архіву
+word-unarchived = Повернуто з архіву

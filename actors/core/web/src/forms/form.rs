@@ -16,7 +16,7 @@ pub struct Button {
     pub value: &'static str,
     pub label: String,
     /// The confirmation question, for an action that cannot be undone.
-    question: Option<String>,
+    pub(crate) question: Option<String>,
 }
 
 pub fn button(value: &'static str, label: impl Into<String>) -> Button {
@@ -37,10 +37,10 @@ pub struct Form {
     pub title: String,
     pub note: String,
     method: &'static str,
-    action: String,
+    pub(crate) action: String,
     hidden: Vec<(&'static str, String)>,
     fields: Vec<Field>,
-    buttons: Vec<Button>,
+    pub(crate) buttons: Vec<Button>,
     /// Values that the form overwrites without showing them; `None` if it is not guarded.
     watched: Option<Vec<Field>>,
     /// Initial values that replace the fields' own.
@@ -170,14 +170,18 @@ impl Form {
 
     /// Render the form. If it is the one that was submitted, it keeps what was typed.
     pub(crate) fn render(&self, l10n: &Localizer, flash: &Flash) -> askama::Result<String> {
-        let sent = &flash.form_data;
-        let pressed = text(sent, ACTION);
+        let pressed = text(&flash.form_data, ACTION);
         let is_open = !pressed.is_empty() && self.buttons.iter().any(|button| button.value == pressed);
+        FormPage { form: self, fields: self.fields_html(l10n, flash, is_open)?, is_open }.render()
+    }
+
+    /// If the form `was_sent`, its fields have what was typed and the reasons of a refusal.
+    pub(crate) fn fields_html(&self, l10n: &Localizer, flash: &Flash, was_sent: bool) -> askama::Result<String> {
+        let sent = &flash.form_data;
         let id = self.buttons.first().map_or("", |button| button.value);
         let initial = self.guarded_values().map(|(fields, values)| stale::stamped(&fields, values)).unwrap_or_default();
-        let refusal = flash.refusal.as_ref().filter(|_| is_open || (self.method == "get" && sent.is_empty()));
-        let fields = render_fields(l10n, id, &self.fields, if is_open { sent } else { &initial }, refusal)?;
-        FormPage { form: self, fields, is_open }.render()
+        let refusal = flash.refusal.as_ref().filter(|_| was_sent || (self.method == "get" && sent.is_empty()));
+        render_fields(l10n, id, &self.fields, if was_sent { sent } else { &initial }, refusal)
     }
 
     /// Enter in a field presses the first button, even one that is folded away behind its question.

@@ -9,7 +9,7 @@ use super::{
 use crate::http_error::{FieldError, HttpError};
 use crate::texts::{Language, Localizer};
 
-/// A table has this many blank rows below the filled ones. Saving adds more.
+/// A table has this many blank rows below the filled ones. A browser with script shows one, and adds others as needed.
 const EMPTY_ROWS: usize = 8;
 
 struct FieldView<'a> {
@@ -25,6 +25,11 @@ struct FieldView<'a> {
 }
 
 impl FieldView<'_> {
+    /// Tells whether the row with this number, counted from 1, comes after the first blank one.
+    fn is_spare(&self, number: usize) -> bool {
+        number + EMPTY_ROWS > self.rows.len() + 1
+    }
+
     fn is_ticked(&self) -> bool {
         [CHECKED, "yes"].contains(&self.value)
     }
@@ -52,7 +57,19 @@ struct FieldsTemplate<'a> {
     id: &'a str,
     groups: Vec<&'a [FieldView<'a>]>,
     seen: &'a str,
-    error: Option<&'a FieldError>,
+    errors: &'a [FieldError],
+}
+
+struct ShownError {
+    sentence: String,
+    /// The first error has 0, and its field gets the focus.
+    index: usize,
+}
+
+impl ShownError {
+    fn id(&self, help_id: &str) -> String {
+        if self.index == 0 { format!("{help_id}-error") } else { format!("{help_id}-error-{}", self.index) }
+    }
 }
 
 impl FieldsTemplate<'_> {
@@ -60,12 +77,13 @@ impl FieldsTemplate<'_> {
         format!("help-{}-{}", self.id, field.name)
     }
 
-    fn error_of(&self, name: &str) -> Option<String> {
-        self.error.filter(|error| error.name == name).map(|error| as_sentence(&error.reason))
+    fn error_of(&self, name: &str) -> Option<ShownError> {
+        let index = self.errors.iter().position(|error| error.name == name)?;
+        Some(ShownError { sentence: as_sentence(&self.errors[index].reason), index })
     }
 
-    fn error_of_cell(&self, input_name: &str, number: usize) -> Option<String> {
-        let column = self.error.and(input_name.rsplit('.').next())?;
+    fn error_of_cell(&self, input_name: &str, number: usize) -> Option<ShownError> {
+        let column = self.errors.first().and(input_name.rsplit('.').next())?;
         self.error_of(&format!("{number}.{column}")).or_else(|| self.error_of(&format!("{number}.{input_name}")))
     }
 
@@ -122,8 +140,8 @@ pub(super) fn render_fields(
     let views: Vec<FieldView<'_>> =
         fields.iter().zip(&values).map(|(field, value)| field_view(l10n, field, value, form_data)).collect();
     let groups = views.chunk_by(|_, next| next.field.heading.is_none()).collect();
-    let error = refusal.and_then(|refusal| refusal.field.as_deref());
-    FieldsTemplate { l10n, id, groups, error, seen: text(form_data, stale::SEEN) }.render()
+    let errors = refusal.map_or(&[][..], |refusal| &refusal.fields);
+    FieldsTemplate { l10n, id, groups, errors, seen: text(form_data, stale::SEEN) }.render()
 }
 
 fn shows_comma(l10n: &Localizer, field: &Field, name: &str) -> bool {

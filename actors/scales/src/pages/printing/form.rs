@@ -9,7 +9,7 @@ use crate::pages::labels::LabelsPage;
 use crate::printing::content::ItemLabelKind;
 use crate::printing::layout::LabelMedia;
 use crate::printing::list::{ITEMS_MAX, LabelList};
-use crate::printing::printers::{self, LabelPrinter, LabelPrinters};
+use crate::printing::printers::{LabelPrinter, LabelPrinters};
 
 pub(super) struct PrintForm {
     pub(super) kind: ItemLabelKind,
@@ -37,7 +37,7 @@ impl PrintForm {
         if !store.is_empty() && store != page.store.as_str() {
             return Err(HttpError::against_rules(page.tr("print-other-store")));
         }
-        let printers = printers::all(&page.database.reader).await.map_err(HttpError::internal)?;
+        let printers = page.label_printers.in_use().await.map_err(HttpError::internal)?;
         let named_printer = texts(sent, "printer").find(|id| !id.is_empty()).map(str::to_owned);
         let kind = ItemLabelKind::ALL.into_iter().find(|kind| kind.word() == text(sent, "kind"));
         let mut form = PrintForm {

@@ -119,10 +119,6 @@ pub(super) struct EntryId {
     id: i64,
 }
 
-fn note_in_trail(context: &StockContext, supplier: &Supplier) {
-    context.note_in_trail(vec![("name".to_owned(), supplier.name.clone())]);
-}
-
 pub(super) async fn list(
     page: Page<ViewStock, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
@@ -139,9 +135,9 @@ pub(super) async fn add(
 ) -> PageResult<JsonResponse<Supplier>> {
     let context = &StockContext::new(page.erase_right(), SUPPLIERS, view);
     let supplier = Supplier { id: String::new(), ..parse_json(body)? };
-    let id = context.stock().once(&key, async |change| change.put_supplier(supplier).await).await?;
+    let id =
+        context.stock().once(&key, async |change| change.put_supplier(&context.principal.name, supplier).await).await?;
     let stored = suppliers::get(context.db(), &id.to_string()).await?;
-    note_in_trail(context, &stored);
     Ok(json_response(&stored))
 }
 
@@ -153,8 +149,7 @@ pub(super) async fn replace(
 ) -> PageResult<JsonResponse<Supplier>> {
     let context = &StockContext::new(page.erase_right(), SUPPLIERS, view);
     let supplier = Supplier { id: suppliers::get(context.db(), &id).await?.id, ..parse_json(body)? };
-    context.stock().put_supplier(supplier.clone()).await?;
-    note_in_trail(context, &supplier);
+    context.stock().put_supplier_as(&context.principal.name, supplier.clone()).await?;
     Ok(json_response(&supplier))
 }
 
@@ -180,7 +175,7 @@ pub(super) async fn put_offers(
     let context = &StockContext::new(page.erase_right(), SUPPLIERS, view);
     let supplier = suppliers::get(context.db(), &id).await?;
     context.stock().put_offers(&supplier.id, parse_json(body)?).await?;
-    note_in_trail(context, &supplier);
+    context.note_in_trail(vec![("name".to_owned(), supplier.name)]);
     Ok(json_response(&EmptyObject {}))
 }
 

@@ -1,0 +1,95 @@
+//! Draws a list of things that an owner sets up, with the chosen one in a sheet at its side.
+
+use askama::Template;
+
+use crate::components::{PageLink, icon};
+use crate::forms::{ACTION, Button, Form};
+use crate::page_layout::Flash;
+use crate::rights::Right;
+use crate::texts::Localizer;
+
+/// Makes a list known to the log of changes and to the report of a restore.
+#[derive(Clone, Copy)]
+pub struct ListArea {
+    /// The log has the list's changes under this area.
+    pub name: &'static str,
+    /// It is the key of a text of the list's feature.
+    pub title: &'static str,
+    /// With the parameter `id`, this page shows one entry.
+    pub href: &'static str,
+    /// Readers of the area need this right.
+    pub right: Right,
+}
+
+/// A list that a site serves, with the texts of its feature.
+#[derive(Clone, Copy)]
+pub struct ServedList {
+    pub area: ListArea,
+    pub l10n: Localizer,
+    /// It is false for a list of a single shop's store server, whose changes are in that server's log.
+    pub is_logged_here: bool,
+}
+
+impl ServedList {
+    pub fn title(&self) -> String {
+        self.l10n.tr(self.area.title)
+    }
+}
+
+pub struct CountedTab {
+    pub link: PageLink,
+    pub count: usize,
+    pub is_shown: bool,
+}
+
+pub struct SettingsRow {
+    pub link: PageLink,
+    pub summary: String,
+    pub is_open: bool,
+}
+
+/// Says where an entry is used.
+pub struct UsageFold {
+    pub uses: Vec<PageLink>,
+    /// Only an entry that nothing uses can be removed.
+    pub remove: Option<Button>,
+}
+
+pub struct SideSheet {
+    pub title: String,
+    /// Its first button saves, and the others stand under its fields.
+    pub form: Form,
+    /// This button stands apart, at the foot.
+    pub archive: Option<Button>,
+    pub usage: Option<UsageFold>,
+    pub history: Option<PageLink>,
+}
+
+#[derive(Template)]
+#[template(path = "settings_list.html")]
+pub struct SettingsList {
+    pub l10n: Localizer,
+    pub title: String,
+    pub note: String,
+    /// See [`icon`].
+    pub icon: &'static str,
+    /// It is the address of the list without a sheet.
+    pub href: String,
+    pub add: PageLink,
+    pub tabs: Vec<CountedTab>,
+    pub rows: Vec<SettingsRow>,
+    /// This sentence is shown if there are no rows.
+    pub empty: String,
+    pub flash: Flash,
+    pub sheet: Option<SideSheet>,
+}
+
+impl SettingsList {
+    fn fields(&self, sheet: &SideSheet) -> askama::Result<String> {
+        sheet.form.fields_html(&self.l10n, &self.flash, !self.flash.form_data.is_empty())
+    }
+
+    fn refusal(&self) -> Option<String> {
+        self.flash.refusal.as_ref().map(|refusal| refusal.message(&self.l10n))
+    }
+}
