@@ -9,6 +9,7 @@ mod quantity;
 
 use std::borrow::Cow;
 
+use domain::country::Country;
 use domain::money::{Money, Price};
 use domain::require;
 use domain::validation::ValidationError;
@@ -94,10 +95,18 @@ fn signed(cell: &str, labels: &str) -> Option<ParsedNumber> {
 }
 
 fn amount(cell: &str) -> Option<ParsedNumber> {
-    let in_rare_currency = |text| signed(currency::bare_amount(text)?, CURRENCIES);
-    signed(cell, CURRENCIES).or_else(|| match cell.trim_start().strip_prefix(['-', '−']) {
-        Some(rest) => in_rare_currency(rest).map(|number| ParsedNumber { value: -number.value, ..number }),
-        None => in_rare_currency(cell),
+    signed(cell, CURRENCIES).or_else(|| signed(currency::bare_amount(cell)?, CURRENCIES))
+}
+
+/// Reads an amount with any symbol that the product writes. Files do without this: there "R12" may be an item's code.
+fn shown_amount(typed: &str) -> Option<ParsedNumber> {
+    let unsigned = typed.trim().trim_start_matches(['-', '−']);
+    let sign = typed.trim().strip_suffix(unsigned)?;
+    let mut currencies = Country::all().iter().flat_map(|country| &country.currencies);
+    currencies.find_map(|currency| {
+        let symbol = currency.symbol.as_str();
+        let bare = unsigned.strip_prefix(symbol).or_else(|| unsigned.strip_suffix(symbol))?;
+        signed(&format!("{sign}{}", bare.trim()), CURRENCIES)
     })
 }
 
@@ -224,7 +233,8 @@ pub fn plain_amount(typed: &str) -> String {
         number.may_be_thousands && number.mark == DecimalMark::Comma && number.value.mantissa() % 10 == 0
     };
     // Spreadsheets write exponents, and people do not.
-    let number = amount(typed).filter(|number| !is_ambiguous(number) && !number.has_exponent);
+    let number =
+        amount(typed).or_else(|| shown_amount(typed)).filter(|number| !is_ambiguous(number) && !number.has_exponent);
     number.map_or_else(|| typed.to_owned(), |number| number.value.to_string())
 }
 
