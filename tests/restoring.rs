@@ -5,6 +5,7 @@
 //! `OPENSTORE_RESTORE_SEEDS` sets the number of seeds.
 
 mod back_office;
+mod books;
 mod checks;
 mod company;
 mod counter;
@@ -100,7 +101,7 @@ fn play_case(server: Server, before_backup: &[Action], after_backup: &[Action]) 
 
 #[test]
 #[ignore = "slow"]
-fn tills_forget_a_lost_first_promotion_and_a_wallet_keeps_its_payment() {
+fn a_first_promotion_and_prices_come_back_and_a_wallet_keeps_its_payment() {
     use Action::*;
     let later =
         [Promote, ChangePrice, PublishPrices, Sell, Deliver, IssueGiftCards, DismissCashier, BlockCard, PayOnTheWeb];
@@ -124,7 +125,7 @@ fn a_stolen_till_stays_out_after_its_store_is_restored() {
 #[ignore = "slow"]
 fn a_restored_kitchen_screen_has_what_is_still_to_be_cooked() {
     use Action::*;
-    play_case(Server::Restaurant, &[OrderByPhone], &[OrderByPhone, CookDish, PayOrder]);
+    play_case(Server::Restaurant, &[OrderByPhone], &[ChangeRooms, ChangePrinters, OrderByPhone, CookDish, PayOrder]);
 }
 
 #[test]

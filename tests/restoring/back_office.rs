@@ -23,20 +23,20 @@ impl Trial {
     pub(super) async fn add_item(&mut self) {
         let code = self.name("NEW");
         let address = self.put_item(&code, "7.00").await;
-        self.history.expect_on(HeadOffice, &address, &code);
+        self.history.expect_kept(HeadOffice, &address, &code);
     }
 
     pub(super) async fn change_price(&mut self) {
         let price = format!("{}.77", 500 + self.serial);
         let address = self.put_item(&self.own_item(), &price).await;
-        self.history.expect_on(HeadOffice, &address, &price);
+        self.history.expect_kept(HeadOffice, &address, &price);
     }
 
     pub(super) async fn remove_item(&mut self) {
         let code = self.own_item();
         let address = format!("/api/v1/items/{code}");
         self.company.office().send_json(Method::DELETE, &address, &Value::Null).await;
-        self.history.expect(HeadOffice, &format!("{code} {code}"), &address, Evidence::Lacks(code));
+        self.history.expect(HeadOffice, &format!("{code} {code}"), &address, Evidence::StaysWithout(code));
     }
 
     /// `list` is "promotions" or "price-documents". Returns the new id.
@@ -46,7 +46,7 @@ impl Trial {
         let id = published["id"].as_u64().expect("it has an id");
         let page = format!("/{list}/{id}");
         self.history.take_number(&page);
-        self.history.expect_on(HeadOffice, &page, name);
+        self.history.expect_kept(HeadOffice, &page, name);
         id
     }
 
@@ -76,7 +76,7 @@ impl Trial {
         let address = "/api/v1/till-settings/receipt_text";
         let name = self.name("Thanks");
         self.company.office().send_json(Method::PUT, address, &json!({ "template": name })).await;
-        self.history.expect_alone_on(HeadOffice, address, &name);
+        self.history.expect_last_kept(HeadOffice, address, &name);
     }
 
     pub(super) async fn rename_store(&mut self) {
@@ -106,7 +106,7 @@ impl Trial {
         let name = self.name("Dairy");
         let form = [("do", "supplier"), ("name", &name), ("lead_days", "2"), ("interval_days", "7")];
         self.company.office().submit("/stock/suppliers", &form).await;
-        self.history.expect(HeadOffice, &name, "/stock/suppliers", Evidence::Keeps(name.clone()));
+        self.history.expect_kept(HeadOffice, "/stock/suppliers", &name);
     }
 
     pub(super) async fn add_label_printer(&mut self) {
@@ -114,7 +114,7 @@ impl Trial {
         let printer =
             json!({ "name": name, "width_mm": 58, "height_mm": 40, "resolution": "203", "reports_status": true });
         self.company.admin(Shop).send_json(Method::POST, "/api/v1/label-printers", &printer).await;
-        self.history.expect(Shop, &name, "/labels/printers", Evidence::Keeps(name.clone()));
+        self.history.expect_kept(Shop, "/labels/printers", &name);
     }
 
     /// Nothing in these stories makes the event, so the webhook is never called.
@@ -141,7 +141,7 @@ impl Trial {
         let posted = self.company.office().send_json(Method::POST, "/api/v1/stock/documents", &delivery).await;
         self.history.take_number(&format!("delivery {}", posted["number"]));
         self.history.take_number(&format!("stock document {}", posted["id"]));
-        self.history.expect_on(HeadOffice, "/stock/documents", &invoice);
+        self.history.expect_kept(HeadOffice, "/stock/documents", &invoice);
     }
 
     pub(super) async fn save_report(&mut self) {

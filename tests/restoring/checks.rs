@@ -87,7 +87,6 @@ impl Trial {
             let page = self.company.admin(trace.server).try_page(&trace.page).await.unwrap_or_default();
             let is_right = match &trace.evidence {
                 Evidence::Has(text) => page.contains(text) != (was_at_risk && is_listed),
-                Evidence::Lacks(text) => page.contains(text) == (was_at_risk && is_listed),
                 Evidence::Keeps(text) => page.contains(text) && (!was_at_risk || redone.contains(&trace.name)),
                 Evidence::Drops(text) => page.contains(text) != was_at_risk && is_listed == was_at_risk,
                 Evidence::StaysWithout(text) => !page.contains(text),

@@ -71,7 +71,6 @@ pub(super) enum Action {
 #[derive(Debug)]
 pub(super) enum Evidence {
     Has(String),
-    Lacks(String),
     /// A later action has changed the same thing, or no page tells.
     None,
     /// The page has this text even after a restore, because the action is done again.
@@ -174,6 +173,15 @@ impl History {
     pub(super) fn expect_alone_on(&mut self, server: Server, page: &str, name: &str) {
         self.overwrite(|trace| trace.page == page);
         self.expect_on(server, page, name);
+    }
+
+    pub(super) fn expect_kept(&mut self, server: Server, page: &str, name: &str) {
+        self.expect(server, name, page, Evidence::Keeps(name.to_owned()));
+    }
+
+    pub(super) fn expect_last_kept(&mut self, server: Server, page: &str, name: &str) {
+        self.overwrite(|trace| trace.page == page);
+        self.expect_kept(server, page, name);
     }
 
     pub(super) fn overwrite(&mut self, is_meant: impl Fn(&Trace) -> bool) {

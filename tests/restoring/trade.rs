@@ -133,7 +133,7 @@ impl Trial {
         let name = self.name("Room");
         let room = format!("room={name},tables=1-150");
         save_row(self.company.admin(Restaurant), MENU, "rooms", &room, &[("tab", "tables")]).await;
-        self.history.expect_alone_on(Restaurant, &format!("{MENU}?tab=tables"), &name);
+        self.history.expect_last_kept(Restaurant, &format!("{MENU}?tab=tables"), &name);
     }
 
     pub(super) async fn change_printers(&mut self) {
@@ -143,7 +143,7 @@ impl Trial {
             .save_printers(&[["kitchen", "", ""], [&name, "", ""]])
             .await
             .expect("they are saved");
-        self.history.expect_alone_on(Restaurant, "/kitchen/printers", &name);
+        self.history.expect_last_kept(Restaurant, "/kitchen/printers", &name);
     }
 
     pub(super) fn floor(&self) -> std::sync::Arc<restaurant::view::RestaurantView> {

@@ -106,7 +106,7 @@ fn allowed(name: &str) -> Option<Vec<&'static str>> {
 
 /// Crates that only certain crates of ours may use.
 const HOMES: &[(&str, &[&str])] = &[
-    ("actix-web", &["web", "imports", "link", FEATURE, "hq-node", "machine", "demo", "tests", "sandbox"]),
+    ("actix-web", &["web", "imports", "program", "link", FEATURE, "hq-node", "machine", "demo", "tests", "sandbox"]),
     ("calamine", &["sheets"]),
     ("serialport", &["devices"]),
     ("ratatui", &["tui"]),

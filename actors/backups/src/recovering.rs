@@ -178,7 +178,8 @@ impl RecoveryRunner {
         if losses::is_overtaken(&self.trail.database.reader, action).await? {
             return Ok(RedoOutcome::Lost);
         }
-        handler(redo.state.clone()).await
+        let Some(state) = redo.plain_state() else { return Ok(RedoOutcome::Lost) };
+        handler(state).await
     }
 
     /// An error is logged when it differs from `last_error`, and returned.

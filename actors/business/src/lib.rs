@@ -21,8 +21,8 @@ use program::recovery::FeatureRecovery;
 
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "business",
-    comes_back: &["stores"],
+    comes_back: &["business", "stores"],
     jumps: &[],
-    loses: &["business"],
+    loses: &[],
     own_routes: &["/business", "/settings", "/setup", "/start", "/api/v1/business", "/api/v1/stores"],
 };

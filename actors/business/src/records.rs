@@ -70,16 +70,10 @@ impl BusinessRecords {
     pub async fn put_safeguards(&self, who: &str, safeguards: Safeguards) -> Result<(), DbErr> {
         let before = json(&self.latest().await?.safeguards);
         let change = LoggedChange::between(BUSINESS, Safeguards::KEY, &before, &json(&safeguards));
-        self.publish_lasting(who, to_body(&safeguards), change).await
+        self.publish(who, to_body(&safeguards), change).await
     }
 
     pub async fn put_store(&self, who: &str, store: &StoreRecord) -> Result<(), RecordError> {
-        let change = self.store_change(store).await?;
-        Ok(self.publish_lasting(who, to_body(store), change).await?)
-    }
-
-    /// Saves a store that only follows a change of the business. A restore takes back both, so that they still agree.
-    pub(crate) async fn put_following_store(&self, who: &str, store: &StoreRecord) -> Result<(), RecordError> {
         let change = self.store_change(store).await?;
         Ok(self.publish(who, to_body(store), change).await?)
     }
@@ -97,7 +91,7 @@ impl BusinessRecords {
         check_till(till, &directory)?;
         let before = json(&directory.tills.get(&till.address()));
         let change = LoggedChange::between(BUSINESS, &TillRecord::key(&till.address()), &before, &json(till));
-        Ok(self.publish_lasting(who, to_body(till), LoggedChange { store: till.store.to_string(), ..change }).await?)
+        Ok(self.publish(who, to_body(till), LoggedChange { store: till.store.to_string(), ..change }).await?)
     }
 
     /// Logs something that was done to a store or till without changing its record. `key` is that of the record.
@@ -115,20 +109,15 @@ impl BusinessRecords {
         Ok(self.cache.current())
     }
 
-    /// A restore does this change again, because the records of stores and tills say which are closed or revoked.
-    async fn publish_lasting(&self, who: &str, body: Vec<u8>, change: LoggedChange) -> Result<(), DbErr> {
-        let redo = redo(BUSINESS, &change.subject, Some(&body));
-        self.publish(who, body, change.redone_by(redo)).await
-    }
-
     /// The subject of `change` is the key of the row.
     async fn publish(&self, who: &str, body: Vec<u8>, change: LoggedChange) -> Result<(), DbErr> {
         if change.fields.is_empty() {
             return Ok(());
         }
         let transaction = self.database.begin().await?;
+        let redo = redo(BUSINESS, &change.subject, Some(&body));
         datasets::put(&transaction, BUSINESS, vec![(change.subject.clone(), body)]).await?;
-        changes::write(&transaction, who, self.clock.now_ms(), [change]).await?;
+        changes::write(&transaction, who, self.clock.now_ms(), [change.redone_by(redo)]).await?;
         transaction.commit().await?;
         self.notifiers.iter().for_each(Notifier::notify);
         self.cache.refresh().await

@@ -58,9 +58,9 @@ static TEXTS: LazyLock<Texts> = web::locales!(
 /// Every change goes through the publisher, which logs it.
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "items",
-    comes_back: &["changed-cashiers"],
+    comes_back: &["items", "changed-cashiers"],
     jumps: &[],
-    loses: &["items", "new-cashiers"],
+    loses: &["imports", "new-cashiers"],
     own_routes: &["/catalogue", "/tills", "/api/v1"],
 };
 

@@ -33,10 +33,10 @@ use web::texts::{Language, Localizer, Texts};
 
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "kitchen",
-    comes_back: &["kitchen-tickets"],
+    comes_back: &["kitchen-tickets", "printers"],
     jumps: &[],
-    loses: &["printers"],
-    own_routes: &["/kitchen/screen", "/kitchen/tickets", "/kitchen/pass", "/kitchen/board"],
+    loses: &[],
+    own_routes: &["/kitchen/screen", "/kitchen/tickets", "/kitchen/pass", "/kitchen/board", "/kitchen/printers"],
 };
 
 /// The database, in the folder of the node.

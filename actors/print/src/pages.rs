@@ -62,7 +62,7 @@ impl AppState for PrintServer {
 /// Returns the pages of a print server within a store server.
 pub fn pages(server: PrintServer) -> Pages {
     let status = server.status.clone();
-    Pages::new(&MENU, routes, server).banner(move |l10n, _| alarm(l10n, &status.borrow()))
+    Pages::new(&MENU, routes, server).with_list(printers::LOG_AREA).banner(move |l10n, _| alarm(l10n, &status.borrow()))
 }
 
 /// Says how the passwords of a print server's users reach it.

@@ -10,6 +10,9 @@ use crate::queue::PrintJob;
 /// It sorts before the restaurant's kind, so the queue knows its tickets again before their orders offer them anew.
 pub(crate) const REDO: &str = "kitchen";
 
+/// It sorts before [`REDO`], whose jobs need their printers.
+pub(crate) const ROUTING_REDO: &str = "device_routing";
+
 #[derive(Clone)]
 pub(crate) struct RecoveryPorts {
     pub(crate) trail: TrailWriter,

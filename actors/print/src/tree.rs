@@ -1,5 +1,6 @@
 //! The children of a print server, in starting order: the spooler, then an actor for each printer.
 
+use messages::v1::kitchen::SetRouting;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -33,6 +34,8 @@ pub struct PrintServer {
     pub touched: Notifier,
     pub(crate) revision: watch::Receiver<u64>,
     pub clock: Clock,
+    /// It has the log of changes. A print server on a machine of its own has none.
+    pub(crate) log: Option<Database>,
 }
 
 /// `database` has the schema of `PrintMigrator`.
@@ -49,7 +52,12 @@ pub fn register_at_store(context: &mut NodeContext, database: Database) -> Print
         spooler.ask(RedoJob(job)).await??;
         Ok(RedoOutcome::Done)
     });
-    server
+    let spooler = server.spooler.reference();
+    context.restore_steps.redo(recovery::ROUTING_REDO, async move |routing| {
+        spooler.ask(SetRouting(routing)).await?.map_err(anyhow::Error::msg)?;
+        Ok(RedoOutcome::Done)
+    });
+    PrintServer { log: Some(context.database.clone()), ..server }
 }
 
 fn register_children(
@@ -93,5 +101,5 @@ fn register_children(
         let spec = ChildSpec::of(format!("{group}/driver"), "printer", move || printer.clone());
         tree.group(group, Strategy::OneForOne).child(spec.shutdown_timeout(PRINTER_SHUTDOWN));
     }
-    PrintServer { spooler, status, touched, revision, clock: clock.clone() }
+    PrintServer { spooler, status, touched, revision, clock: clock.clone(), log: None }
 }

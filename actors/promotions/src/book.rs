@@ -2,8 +2,8 @@
 //!
 //! It has no actor. Each change is one transaction that first locks the book, so any process may make it.
 
-pub(crate) mod early_end;
 mod records;
+pub(crate) mod redo;
 mod storage;
 
 use std::collections::BTreeSet;
@@ -27,7 +27,7 @@ use migrations::promotions::{pricing_change, pricing_record, promotion_counter};
 use runtime::clock::{Clock, TrustedTime};
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{DatabaseTransaction, DbErr, EntityTrait, FromQueryResult, Set};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use web::idempotency::KeyedRequest;
 
@@ -75,7 +75,7 @@ impl BookError {
     }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, strum::Display, strum::EnumString)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, strum::Display, strum::EnumString)]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 pub enum PublishState {
@@ -85,6 +85,13 @@ pub enum PublishState {
     Stopped,
     /// A draft that was thrown away. It keeps its id and its history.
     Deleted,
+}
+
+impl PublishState {
+    /// The history calls the step into this state so.
+    fn action(self) -> &'static str {
+        if self == PublishState::Draft { "saved" } else { domain::word::word_of(&self) }
+    }
 }
 
 pub struct BookEntry<R> {
@@ -222,8 +229,7 @@ impl PromotionBook {
             self.check_not_over(&record)?;
             record.publish(transaction, self.now(), self.clock.trusted()).await?;
         }
-        let action = if state == PublishState::Draft { "saved" } else { domain::word::word_of(&state) };
-        self.write(transaction, who, action, before.as_ref(), &record, state).await?;
+        self.write(transaction, who, state.action(), before.as_ref(), &record, state).await?;
         Ok(record.id())
     }
 
@@ -320,10 +326,12 @@ impl PromotionBook {
         groups.check()?;
         let after = members_by_name(&groups);
 
-        datasets::put(&transaction, PROMOTIONS, vec![records::row(GROUPS_KEY.to_owned(), to_body(&groups))?]).await?;
+        let body = to_body(&groups);
+        let redo = program::recovery::datasets::redo(PROMOTIONS, GROUPS_KEY, Some(&body));
+        datasets::put(&transaction, PROMOTIONS, vec![records::row(GROUPS_KEY.to_owned(), body)?]).await?;
         let entry = HistoryEntry { kind: GROUPS, id: 0, who, action: "saved", before: &before, after: &after };
         let change = self.add_history(&transaction, entry).await?;
-        changes::write(&transaction, who, self.clock.now_ms(), [change]).await?;
+        changes::write(&transaction, who, self.clock.now_ms(), [change.redone_by(redo)]).await?;
         self.commit(transaction).await
     }
 
@@ -349,20 +357,9 @@ impl PromotionBook {
         record: &R,
         state: PublishState,
     ) -> Result<(), DbErr> {
-        let moment = |at: Option<NaiveDateTime>| at.map(|at| at.to_string()).unwrap_or_default();
         let id = i64::from(record.id());
-        let RecordPeriod { from, until } = record.period();
         let body = json!(record);
-        let row = pricing_record::ActiveModel {
-            kind: Set(R::KIND.to_owned()),
-            id: Set(id),
-            name: Set(record.name().to_owned()),
-            state: Set(state.to_string()),
-            from_at: Set(moment(from)),
-            until_at: Set(moment(until)),
-            body: Set(body.to_string()),
-        };
-        storage::put(transaction, row).await?;
+        write_row(transaction, record, &body, state).await?;
 
         // A new record is its own history.
         let before = before.map(|before| json!(before));
@@ -370,13 +367,12 @@ impl PromotionBook {
             HistoryEntry { kind: R::KIND, id, who, action, before: before.as_ref().unwrap_or(&body), after: &body };
         let mut change = self.add_history(transaction, entry).await?;
         if before.is_none() {
-            // Whoever must enter it again after a restore needs to know what it was.
             change.fields = differences(&Value::Null, &body);
-            change.trail_fields = change.fields.keys().map(|name| (name.clone(), json!([null, body[name]]))).collect();
         }
-        if action == "ended" {
-            change.redo = Some(early_end::redo_step(who, record, state));
-        }
+        change.redo = Some(match action {
+            "ended" => redo::of_ending(who, record, state),
+            _ => redo::of_storing(who, record, state, self.now()),
+        });
         changes::write(transaction, who, self.clock.now_ms(), [change]).await
     }
 
@@ -411,6 +407,26 @@ impl PromotionBook {
             ..changes::LoggedChange::default()
         })
     }
+}
+
+async fn write_row<R: BookRecord>(
+    transaction: &DatabaseTransaction,
+    record: &R,
+    body: &Value,
+    state: PublishState,
+) -> Result<(), DbErr> {
+    let moment = |at: Option<NaiveDateTime>| at.map(|at| at.to_string()).unwrap_or_default();
+    let RecordPeriod { from, until } = record.period();
+    let row = pricing_record::ActiveModel {
+        kind: Set(R::KIND.to_owned()),
+        id: Set(i64::from(record.id())),
+        name: Set(record.name().to_owned()),
+        state: Set(state.to_string()),
+        from_at: Set(moment(from)),
+        until_at: Set(moment(until)),
+        body: Set(body.to_string()),
+    };
+    storage::put(transaction, row).await
 }
 
 async fn read_groups(db: &dyn Executor) -> Result<TargetGroups, DbErr> {

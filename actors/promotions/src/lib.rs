@@ -44,9 +44,9 @@ pub use crate::tally::move_results;
 
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "promotions",
-    comes_back: &["ended-promotions", "coupon-uses"],
+    comes_back: &["promotions", "coupon-uses"],
     jumps: &["promotions"],
-    loses: &["promotions"],
+    loses: &[],
     own_routes: &["/promotions", "/price-documents", "/api/v1/promotions", "/api/v1/price-documents"],
 };
 

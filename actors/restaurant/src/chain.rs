@@ -6,7 +6,7 @@
 mod book;
 mod catalogue;
 mod import;
-mod log;
+pub(crate) mod log;
 pub(crate) mod menus;
 pub(crate) mod offer;
 mod pages;
@@ -24,9 +24,9 @@ pub(crate) use self::pages::{DISHES as PATH, has_restaurants};
 
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "menu",
-    comes_back: &[],
+    comes_back: &["menu"],
     jumps: &[],
-    loses: &["menu"],
+    loses: &[],
     own_routes: &["/menu", "/api/v1/menu"],
 };
 

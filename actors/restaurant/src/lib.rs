@@ -54,10 +54,10 @@ use web::texts::{Language, Localizer, Texts};
 
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "restaurant",
-    comes_back: &["orders"],
+    comes_back: &["menu", "orders"],
     jumps: &[],
-    loses: &["menu"],
-    own_routes: &["/tables", "/stop-list", "/online-orders", "/reservations"],
+    loses: &[],
+    own_routes: &["/tables", "/stop-list", "/online-orders", "/reservations", "/restaurant/menu", "/restaurant/floor"],
 };
 
 /// The database, in the folder of the store server and of each till.

@@ -29,6 +29,8 @@ use crate::store::OrderStore;
 use crate::view::RestaurantView;
 use crate::wire::{OrderSyncRequest, OrderSyncResponse, OrdersRpc, SYNC_INTERVAL};
 
+/// It sorts before the kind of orders, which need their tables and dishes.
+pub(crate) const SETUP_REDO: &str = "menu_setup";
 const FORGET_INTERVAL: Duration = Duration::from_secs(3_600);
 /// Changes come in bursts, such as a send and its printers' proofs. Other tills fetch a burst as one, and not while
 /// the waiter who caused it still waits.
@@ -47,6 +49,8 @@ pub struct RestaurantHandle {
     /// Reports read from here.
     pub reader: DatabaseConnection,
     pub(crate) records: StoreRecords,
+    /// It is the server's database, which has the log of changes.
+    pub(crate) log: Database,
     pub clock: Clock,
     pub(crate) upstream: ActorRef<Question>,
 }
@@ -104,6 +108,7 @@ pub fn register(
         menu,
         reader,
         records,
+        log: context.database.clone(),
         clock: clock.clone(),
         upstream,
     };
@@ -112,6 +117,11 @@ pub fn register(
         store.forget_old(clock.trusted()).await
     }));
 
+    let put_setup = handle.put_setup.clone();
+    context.restore_steps.redo(SETUP_REDO, async move |setup| {
+        put_setup.ask(PutSetup(setup)).await??;
+        Ok(RedoOutcome::Done)
+    });
     let redo_target = server.reference();
     context.restore_steps.redo(server::REDO, async move |fact| {
         redo_target.ask(server::RedoFact(fact)).await??;

@@ -14,8 +14,9 @@ use migrations::stock::stock_debt::{Column, Entity, Model};
 use schemars::JsonSchema;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, IntoActiveModel, QueryFilter};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
+use crate::recovery::{self, StockStep};
 use crate::rows::values;
 use crate::rules::debts::{DebtKind, owed_for};
 use crate::rules::document::{TEXT_CHARS_MAX, check_day_open, check_optional_text};
@@ -71,10 +72,14 @@ async fn add_to_balance(change: &StockTransaction, supplier: &str, minor: i64) -
     db::sql(update, values![minor, supplier]).execute(&change.transaction).await.map(drop)
 }
 
+/// An entry with the id 0 gets the next one.
 async fn insert(change: &StockTransaction, entry: Model) -> Result<i64, DbErr> {
     let transaction = &change.transaction;
     let highest = db::sql("SELECT MAX(id) FROM stock_debt", []).fetch_value(transaction).await?;
-    let id = counters::next(transaction, "supplier entry", highest.unwrap_or(0)).await?;
+    let id = match entry.id {
+        0 => counters::next(transaction, "supplier entry", highest.unwrap_or(0)).await?,
+        kept => kept,
+    };
     add_to_balance(change, &entry.supplier, entry.amount).await?;
     Entity::insert(Model { id, ..entry }.into_active_model()).execute(transaction).await?;
     Ok(id)
@@ -161,47 +166,112 @@ pub(crate) async fn void_document(change: &StockTransaction, who: &str, document
     }
 }
 
+/// The trail keeps this of an entry that no document has made.
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) struct EnteredDebt {
+    id: i64,
+    supplier: String,
+    kind: String,
+    day: NaiveDate,
+    pay_by: NaiveDate,
+    amount: i64,
+    settles: Option<i64>,
+    /// The entry of a document gets another id when that is posted again.
+    settled_document: Option<i64>,
+    reference: String,
+    note: String,
+}
+
+impl EnteredDebt {
+    fn into_entry(self, who: &str) -> Model {
+        let EnteredDebt { id, supplier, kind, day, pay_by, amount, settles, reference, note, .. } = self;
+        let who = who.to_owned();
+        let store = String::new();
+        Model {
+            id,
+            supplier,
+            store,
+            kind,
+            day,
+            pay_by,
+            amount,
+            document: None,
+            settles,
+            reference,
+            note,
+            who,
+            voided_by: None,
+        }
+    }
+}
+
+pub(crate) async fn enter_again(
+    change: &StockTransaction,
+    who: &str,
+    mut entered: EnteredDebt,
+) -> Result<(), StockError> {
+    let transaction = &change.transaction;
+    if Entity::find_by_id(entered.id).fetch_optional(transaction).await?.is_some() {
+        return Ok(());
+    }
+    suppliers::get(transaction, &entered.supplier).await?;
+    if let Some(document) = entered.settled_document {
+        entered.settles = of_document(transaction, document).await?.map(|invoice| invoice.id);
+    }
+    Ok(insert(change, entered.into_entry(who)).await.map(drop)?)
+}
+
+pub(crate) async fn void_again(change: &StockTransaction, who: &str, id: i64) -> Result<(), StockError> {
+    let entry = Entity::find_by_id(id).fetch_optional(&change.transaction).await?.ok_or(StockError::Unknown)?;
+    if entry.voided_by.is_none() {
+        void(change, who, &entry).await?;
+    }
+    Ok(())
+}
+
 impl StockTransaction {
     /// Returns the id of the entry.
     pub(crate) async fn enter_debt(&self, who: &str, supplier: &str, new: NewDebtEntry) -> Result<i64, StockError> {
         let day = new.day.unwrap_or(self.now.date_naive());
         new.check(day, self)?;
         let supplier = suppliers::get(&self.transaction, supplier).await?.id;
+        let mut settled_document = None;
         if let Some(id) = new.settles {
             let invoice = Entity::find_by_id(id).fetch_optional(&self.transaction).await?;
+            settled_document = invoice.as_ref().and_then(|invoice| invoice.document);
             if !invoice.is_some_and(|it| it.supplier == supplier && it.amount > 0 && it.voided_by.is_none()) {
                 return Err(validation_error!("settles", "bad-no-invoice").into());
             }
         }
 
-        let entry = Model {
+        let mut entered = EnteredDebt {
             id: 0,
             supplier,
-            store: String::new(),
             kind: <&str>::from(new.kind).to_owned(),
             day,
             pay_by: new.pay_by.unwrap_or(day),
             amount: new.kind.signed(new.amount).minor(),
-            document: None,
             settles: new.settles,
+            settled_document,
             reference: new.reference,
             note: new.note,
-            who: who.to_owned(),
-            voided_by: None,
         };
-        self.note_debt_in_trail(who, "posted", &entry).await?;
-        Ok(insert(self, entry).await?)
+        let entry = entered.clone().into_entry(who);
+        let id = insert(self, entry.clone()).await?;
+        entered.id = id;
+        self.note_debt_in_trail(who, &entry, StockStep::DebtEntered(entered)).await?;
+        Ok(id)
     }
 
-    /// Tells the trail what somebody needs to make the entry again after a restore.
-    async fn note_debt_in_trail(&self, who: &str, verb: &str, entry: &Model) -> Result<(), StockError> {
+    async fn note_debt_in_trail(&self, who: &str, entry: &Model, step: StockStep) -> Result<(), StockError> {
+        let verb = if matches!(step, StockStep::DebtVoided(_)) { "reversed" } else { "posted" };
         let supplier = suppliers::get(&self.transaction, &entry.supplier).await?;
         let subject = format!("{}, {}", web::texts::humanise(&entry.kind), supplier.name);
         let amount = Money::from_minor(entry.amount).abs();
         let mut details = vec![entry.day.to_string(), amount.to_string(), entry.reference.clone(), entry.note.clone()];
         details.retain(|detail| !detail.is_empty());
         let action = TrailAction::new(crate::RECOVERY.area, verb, &subject).by(who).with_details(&details.join("; "));
-        Ok(trail::write(&self.transaction, &action).await.map(drop)?)
+        Ok(trail::write(&self.transaction, &action.redone_by(recovery::redo(who, step))).await.map(drop)?)
     }
 }
 
@@ -218,7 +288,7 @@ impl Stock {
             return Ok(());
         }
         check_day_open(entry.day, change.closed)?;
-        change.note_debt_in_trail(who, "reversed", &entry).await?;
+        change.note_debt_in_trail(who, &entry, StockStep::DebtVoided(id)).await?;
         void(&change, who, &entry).await?;
         Ok(change.transaction.commit().await?)
     }

@@ -13,7 +13,7 @@ pub(crate) mod queries;
 pub(crate) mod review;
 
 use db::bulk::{self, UpsertSpec};
-use db::trail::{self, TrailAction};
+use db::trail::{self, Redo, TrailAction};
 use db::{QueryExt, counters};
 use domain::require;
 use domain::stock::document::{DocumentState, StockDocument, StockDocumentKind};
@@ -25,7 +25,7 @@ use crate::catalogue::NamesByCode;
 use crate::rows::values;
 use crate::rules::document::orders::OrderRest;
 use crate::rules::document::{check_draft, outstanding};
-use crate::{Stock, StockError, StockTransaction};
+use crate::{Stock, StockError, StockTransaction, recovery};
 pub(crate) use queries::{answers, get};
 
 const DOCUMENT: UpsertSpec = UpsertSpec {
@@ -92,12 +92,23 @@ pub(crate) async fn note(
     db::sql(text, values).execute(&change.transaction).await.map(drop)
 }
 
-/// Tells the trail what somebody needs to enter the document again after a restore.
+/// Tells the trail how a restore brings the document back as it is now.
 pub(crate) async fn note_in_trail(
     change: &StockTransaction,
     who: &str,
     verb: &str,
     document: &StockDocument,
+) -> Result<(), DbErr> {
+    list_in_trail(change, who, verb, document, recovery::redo_of_document(who, document)).await
+}
+
+/// Describes the document for the report of a restore. Without `redo` somebody must enter it again.
+pub(crate) async fn list_in_trail(
+    change: &StockTransaction,
+    who: &str,
+    verb: &str,
+    document: &StockDocument,
+    redo: Option<Redo>,
 ) -> Result<(), DbErr> {
     const LINES_NAMED_MAX: usize = 200;
     if !change.lists_in_trail {
@@ -121,7 +132,7 @@ pub(crate) async fn note_in_trail(
     }
 
     let action = TrailAction::new(crate::RECOVERY.area, verb, &subject).by(who).with_details(&details.join("; "));
-    trail::write(&change.transaction, &action).await.map(drop)
+    trail::write(&change.transaction, &TrailAction { redo, ..action }).await.map(drop)
 }
 
 /// A draft that will replace `posted`.

@@ -34,6 +34,7 @@ mod pending_costs;
 pub mod ports;
 mod rebuild;
 mod recipe_import;
+mod recovery;
 pub mod reports;
 mod requests;
 mod reservations;
@@ -87,9 +88,9 @@ use crate::stores::office::StockAnswers;
 
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "stock",
-    comes_back: &[suppliers::LIST.name],
+    comes_back: &["suppliers", "stock-documents"],
     jumps: &["stock-documents"],
-    loses: &["stock-documents", "stock-setup"],
+    loses: &["stock-setup"],
     own_routes: &["/stock", "/api/v1/stock"],
 };
 /// A store's trail brings back its waiting deliveries, and its copy catches up by itself.
@@ -103,8 +104,7 @@ static TEXTS: LazyLock<Texts> = web::locales!("stock.ftl", "costs.ftl", "debts.f
 pub fn register(context: &mut NodeContext, ports: StockPorts, follows: bool) -> Registration {
     let stock = Stock::new(context.database.clone(), context.clock.clone()).publishing_to(context.events.clone());
     StockAnswers { stock: stock.clone(), reservations: ports.reservations.clone() }.route(&mut context.requests);
-    let restored = stock.clone();
-    context.restore_steps.redo(suppliers::LIST.name, async move |state| Ok(restored.redo_supplier(state).await?));
+    recovery::take_part(context, &stock);
     let backend = StockBackend { stock, ports, mailer: context.mailer.clone(), trail: context.trail.clone() };
     pages::relay::serve(context, backend.clone());
     if follows {
@@ -166,7 +166,7 @@ pub struct Stock {
     backlog: Arc<SharedBacklog>,
     balance_cache: Arc<BalanceCache>,
     events: EventPublisher,
-    /// A restore lists the documents that it has lost, so that somebody enters them again.
+    /// The trail brings documents back after a restore, unless their sender does.
     lists_in_trail: bool,
 }
 

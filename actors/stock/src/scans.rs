@@ -24,6 +24,9 @@ const CODE_CHARS_MAX: usize = 300;
 const AGE_MAX: TimeDelta = TimeDelta::days(60);
 /// At most this many corrections of corrections are followed.
 const CORRECTIONS_MAX: usize = 1_000;
+/// The trail gets a longer draft only after some of its scans, because each copy has all the lines.
+const ALWAYS_KEPT_LINES: usize = 200;
+const SCANS_PER_COPY: u32 = 25;
 
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
@@ -186,8 +189,11 @@ impl Stock {
 
             if added > 0 {
                 fill_prices(&change.transaction, &mut document, stores).await?;
-                documents::note_in_trail(&change, who, "saved", &document).await?;
                 documents::store(&change, &mut document).await?;
+                let is_kept =
+                    document.lines.len() <= ALWAYS_KEPT_LINES || document.version.is_multiple_of(SCANS_PER_COPY);
+                let redo = if is_kept { crate::recovery::redo_of_document(who, &document) } else { None };
+                documents::list_in_trail(&change, who, "saved", &document, redo).await?;
                 note_once(&change, document.id, who).await?;
             }
         }

@@ -7,12 +7,12 @@ use web::settings_list::ServedList;
 use actix_web::web::Query;
 use db::QueryExt;
 use db::changes::HIDDEN;
-use db::changes::packs::{self, PackQuery, PackedEntries};
+use db::changes::packs::{self, FoundEntries, PackQuery};
 use db::filter::SqlFilter;
 use domain::text::shortened;
 use migrations::shared::change_log;
 use schemars::JsonSchema;
-use sea_orm::DbErr;
+use sea_orm::{DatabaseConnection, DbErr};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use web::address::{escaped, with_query};
@@ -117,7 +117,7 @@ pub(super) struct ChangeQuery {
 }
 
 fn readable_areas(page: &Page<impl Sized, AccessState>) -> impl Iterator<Item = LogArea> {
-    let lists = page.site.lists(page.l10n.language()).filter(|list| list.is_logged_here);
+    let lists = page.site.lists(page.l10n.language());
     let lists =
         lists.map(|list| LogArea { name: list.area.name, right: list.area.right, is_shared: true, undo_route: None });
     AREAS.into_iter().chain(lists).filter(|area| page.may(area.right))
@@ -152,18 +152,15 @@ fn entry_filter(page: &Page<impl Sized, AccessState>, query: &ChangeQuery) -> Sq
     filter
 }
 
-/// Returns the newest entries first.
-async fn search(page: &Page<impl Sized, AccessState>, query: &ChangeQuery) -> Result<ChangeList, HttpError> {
-    let reader = &page.database.reader;
-    let mut filter = entry_filter(page, query);
+/// Searches one server's log. `searched_to` is set if the search for a text has stopped at that id.
+async fn search_log(reader: &DatabaseConnection, mut filter: SqlFilter, text: &str) -> Result<FoundEntries, DbErr> {
     let mut searched_to = None;
-    if !query.text.is_empty() {
+    if !text.is_empty() {
         let last =
             format!("SELECT id FROM change_log WHERE {} ORDER BY id DESC LIMIT 1 OFFSET {SEARCHED_MAX}", filter.sql);
-        searched_to =
-            db::sql(last, filter.values.clone()).fetch_value::<String>(reader).await.map_err(HttpError::internal)?;
+        searched_to = db::sql(last, filter.values.clone()).fetch_value::<String>(reader).await?;
         filter.and("id >= ?", searched_to.clone().unwrap_or_default());
-        filter.contains(reader, &["subject", "name", "who"], &query.text);
+        filter.contains(reader, &["subject", "name", "who"], text);
     }
 
     let select = format!(
@@ -171,13 +168,30 @@ async fn search(page: &Page<impl Sized, AccessState>, query: &ChangeQuery) -> Re
          WHERE {} ORDER BY id DESC LIMIT {ENTRIES_SHOWN}",
         filter.sql
     );
-    let mut rows: Vec<change_log::Model> =
-        db::sql(select, filter.values).fetch_rows(reader).await.map_err(HttpError::internal)?;
+    Ok(FoundEntries { entries: db::sql(select, filter.values).fetch_rows(reader).await?, searched_to })
+}
+
+/// A single shop has one address, so its log also has what was set up at its store server.
+async fn search_store(page: &Page<impl Sized, AccessState>, query: &ChangeQuery) -> Result<FoundEntries, DbErr> {
+    let Some(store) = page.site.app_state_of_store::<AccessState>() else {
+        return Ok(FoundEntries { entries: Vec::new(), searched_to: None });
+    };
+    let lists = page.site.lists(page.l10n.language()).map(|list| list.area.name);
+    let mut filter = entry_filter(page, query);
+    filter.among("area", Some(lists.chain(["menu", "programme"]).collect()));
+    search_log(&store.database.reader, filter, &query.text).await
+}
+
+/// Returns the newest entries first.
+async fn search(page: &Page<impl Sized, AccessState>, query: &ChangeQuery) -> Result<ChangeList, HttpError> {
+    let own = search_log(&page.database.reader, entry_filter(page, query), &query.text).await;
+    let FoundEntries { entries: mut rows, searched_to } = own.map_err(HttpError::internal)?;
 
     let oldest = rows.get(ENTRIES_SHOWN - 1).map(|last| last.id.clone()).or(searched_to.clone());
     let packed = search_packs(page, query, &oldest.unwrap_or_default()).await.map_err(HttpError::internal)?;
-    let searched_to = searched_to.max(packed.searched_to);
-    rows.extend(packed.entries);
+    let of_store = search_store(page, query).await.map_err(HttpError::internal)?;
+    let searched_to = searched_to.max(packed.searched_to).max(of_store.searched_to);
+    rows.extend(packed.entries.into_iter().chain(of_store.entries));
     rows.retain(|row| searched_to.as_ref().is_none_or(|id| row.id >= *id));
     rows.sort_by(|first, second| second.id.cmp(&first.id));
 
@@ -191,7 +205,7 @@ async fn search_packs(
     page: &Page<impl Sized, AccessState>,
     query: &ChangeQuery,
     after: &str,
-) -> Result<PackedEntries, DbErr> {
+) -> Result<FoundEntries, DbErr> {
     let reader = &page.database.reader;
     let ChangeQuery { id, area, subject, text, before } = query;
     let shared_areas = readable_areas(page).filter(|area| area.is_shared).map(|area| area.name);
@@ -200,7 +214,7 @@ async fn search_packs(
         return packs::search(reader, &PackQuery { areas, subject, text, after, before, limit: ENTRIES_SHOWN }).await;
     }
     let entry = packs::entry(reader, id).await?.filter(|entry| areas.contains(&entry.area.as_str()));
-    Ok(PackedEntries { entries: Vec::from_iter(entry), searched_to: None })
+    Ok(FoundEntries { entries: Vec::from_iter(entry), searched_to: None })
 }
 
 impl ChangeLogEntry {

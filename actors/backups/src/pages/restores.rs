@@ -126,7 +126,7 @@ pub(super) fn declarations(page: &BackupsPage) -> Section {
     let row = |title: &str, topics: fn(&FeatureRecovery) -> &'static [&'static str]| {
         let mut seen = std::collections::BTreeSet::new();
         let topics = recoveries.iter().flat_map(topics).filter(|topic| seen.insert(**topic));
-        (page.tr(title), Vec::from_iter(topics.map(|topic| topic_text(page, topic))).join("; "))
+        (page.tr(title), Vec::from_iter(topics.map(|topic| page.tr(&format!("topic-{topic}")))).join("; "))
     };
     let mut section = Section::new(page.tr("declared")).folded().note(page.tr("declared-note"));
     section.facts = vec![
@@ -135,11 +135,4 @@ pub(super) fn declarations(page: &BackupsPage) -> Section {
         row("declared-lost", |recovery| recovery.loses),
     ];
     section
-}
-
-fn topic_text(page: &BackupsPage, topic: &str) -> String {
-    match page.site.list(page.l10n.language(), topic) {
-        Some(list) => list.title().to_lowercase(),
-        None => page.tr(&format!("topic-{topic}")),
-    }
 }

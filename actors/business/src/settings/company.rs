@@ -220,7 +220,7 @@ impl BusinessSettings {
         self.records.put_business(&who.name, business).await?;
         for store in directory.stores.values() {
             if let Some(followed) = following(store, directory.business.as_ref(), business) {
-                self.records.put_following_store(&who.name, &followed).await?;
+                self.records.put_store(&who.name, &followed).await?;
             }
         }
         Ok(())

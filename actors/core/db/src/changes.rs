@@ -39,8 +39,6 @@ pub struct LoggedChange {
     pub fields: Map<String, Value>,
     /// How a restore does it again. It goes to the trail alone, so it may hold what the log hides.
     pub redo: Option<Redo>,
-    /// Further fields for the trail alone, which somebody needs to enter the record again.
-    pub trail_fields: Map<String, Value>,
 }
 
 impl LoggedChange {
@@ -74,7 +72,7 @@ impl LoggedChange {
         TrailAction {
             redo: self.redo.clone(),
             logged: self.redo.is_some().then(logged),
-            ..action.with_fields(&self.fields).with_fields(&self.trail_fields)
+            ..action.with_fields(&self.fields)
         }
     }
 
@@ -137,24 +135,55 @@ pub async fn write(
     at_ms: i64,
     changes: impl IntoIterator<Item = LoggedChange>,
 ) -> Result<(), DbErr> {
-    let mut rows: Vec<SqlValue> = Vec::new();
     let mut unlisted_by_area: BTreeMap<&str, usize> = BTreeMap::new();
     let changes = Vec::from_iter(changes.into_iter().filter(|change| !change.is_empty()));
-    for (index, change) in changes.into_iter().enumerate() {
+    for (index, change) in changes.iter().enumerate() {
         if index < LISTED_MAX || change.redo.is_some() {
             trail::write(transaction, &change.as_action(who)).await?;
         } else {
             *unlisted_by_area.entry(change.area).or_default() += 1;
         }
+    }
+    for (area, count) in unlisted_by_area {
+        count_in_trail(transaction, area, who, count).await?;
+    }
+    write_log(transaction, who, at_ms, changes).await
+}
 
-        let LoggedChange { area, subject, name, store, action, fields, .. } = change;
+/// Writes changes that one `redo` brings back together. If they are many, the trail only counts them, and a restore does
+/// not put them back into the log.
+pub async fn write_together(
+    transaction: &DatabaseTransaction,
+    who: &str,
+    at_ms: i64,
+    mut changes: Vec<LoggedChange>,
+    redo: Redo,
+) -> Result<(), DbErr> {
+    changes.retain(|change| !change.is_empty());
+    let Some(area) = changes.first().map(|change| change.area) else {
+        return trail::write(transaction, &TrailAction::unlisted(redo)).await.map(drop);
+    };
+    if changes.len() > LISTED_MAX {
+        let action = TrailAction::new(area, "changed_together", &changes.len().to_string()).by(who);
+        trail::write(transaction, &action.redone_by(redo)).await?;
+        return write_log(transaction, who, at_ms, changes).await;
+    }
+    let redos = std::iter::once(redo).chain(std::iter::repeat(Redo::step(trail::LOG_ONLY, &())));
+    let changes = Vec::from_iter(changes.into_iter().zip(redos).map(|(change, redo)| change.redone_by(redo)));
+    write(transaction, who, at_ms, changes).await
+}
+
+async fn write_log(
+    transaction: &DatabaseTransaction,
+    who: &str,
+    at_ms: i64,
+    changes: Vec<LoggedChange>,
+) -> Result<(), DbErr> {
+    let mut rows: Vec<SqlValue> = Vec::new();
+    for LoggedChange { area, subject, name, store, action, fields, .. } in changes {
         rows.extend([new_id().into(), at_ms.into()]);
         let texts = [who, area, &subject, &name, &store, action, &Value::Object(fields).to_string()];
         rows.extend(texts.map(SqlValue::from));
-    }
-
-    for (area, count) in unlisted_by_area {
-        count_in_trail(transaction, area, who, count).await?;
     }
     bulk::write(transaction, &CHANGE_LOG, rows).await
 }

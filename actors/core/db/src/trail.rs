@@ -3,6 +3,7 @@
 //! Copies of it outlive a restore. An action that a copy has and the restored database lacks is done again if it says
 //! how, and is otherwise listed for people to enter again.
 
+use data_encoding::BASE64;
 use domain::text::shortened_line;
 use migrations::shared::trail_action;
 use sea_orm::{DbErr, EntityTrait, Set};
@@ -13,8 +14,12 @@ use uuid::Uuid;
 
 use crate::{Executor, QueryExt, keep_existing};
 
-/// An action must fit a request of the link. A larger one is kept without its fields, or without its [`Redo`].
+/// An action must fit a request of the link. A larger one has its [`Redo`] compressed. If that is not enough, it is kept
+/// without its fields, or without its [`Redo`].
 pub const ACTION_BYTES_MAX: usize = 256 * 1024;
+/// A longer state would not fit even when it is compressed.
+const STATE_BYTES_MAX: usize = 16 << 20;
+const COMPRESSION_LEVEL: i32 = 3;
 const TEXT_CHARS_MAX: usize = 2_000;
 const LIST_ITEMS_MAX: usize = 200;
 /// The kind of [`Redo`] of an action that has left nothing but its entry in the log of changes.
@@ -63,18 +68,41 @@ pub struct Redo {
     pub key: Option<String>,
     /// It stays text, because a tree of values takes many times the memory.
     pub state: Box<RawValue>,
+    /// If so, `state` is a string with the Base64 of its compressed JSON.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_compressed: bool,
 }
 
 impl Redo {
     /// For something that is safe to do again whatever has happened since.
     pub fn step(kind: &str, state: &impl Serialize) -> Redo {
         let state = to_raw_value(state).expect("our values have only texts as keys");
-        Redo { kind: kind.to_owned(), key: None, state }
+        Redo { kind: kind.to_owned(), key: None, state, is_compressed: false }
     }
 
     /// For the new state of a record.
     pub fn of_record(kind: &str, key: &str, state: &impl Serialize) -> Redo {
         Redo { key: Some(key.to_owned()), ..Redo::step(kind, state) }
+    }
+
+    /// Saves room for a long state. Personal data cannot be erased from it afterwards.
+    #[must_use]
+    pub fn compressed(self) -> Redo {
+        if self.is_compressed || self.state.get().len() > STATE_BYTES_MAX {
+            return self;
+        }
+        let Ok(bytes) = zstd::bulk::compress(self.state.get().as_bytes(), COMPRESSION_LEVEL) else { return self };
+        Redo { key: self.key, is_compressed: true, ..Redo::step(&self.kind, &BASE64.encode(&bytes)) }
+    }
+
+    /// Returns the state as it was noted, or `None` if it is damaged.
+    pub fn plain_state(&self) -> Option<Box<RawValue>> {
+        if !self.is_compressed {
+            return Some(self.state.clone());
+        }
+        let text: String = serde_json::from_str(self.state.get()).ok()?;
+        let json = zstd::bulk::decompress(&BASE64.decode(text.as_bytes()).ok()?, STATE_BYTES_MAX).ok()?;
+        RawValue::from_string(String::from_utf8(json).ok()?).ok()
     }
 }
 
@@ -135,6 +163,7 @@ impl TrailAction {
     /// Returns a copy without the parts that make it larger than [`ACTION_BYTES_MAX`].
     fn fitted(&self) -> TrailAction {
         let mut action = self.clone();
+        action.redo = action.redo.map(Redo::compressed);
         action.redo.take_if(|redo| redo.state.get().len() > ACTION_BYTES_MAX);
         if action.to_json().len() > ACTION_BYTES_MAX {
             action.fields.clear();

@@ -114,7 +114,7 @@ pub enum ActionOutcome {
 /// Makes the row of a list, for a head office or a store server.
 pub fn feature<R: Record, N>() -> Feature<N> {
     let recovery = FeatureRecovery {
-        comes_back: const { &[R::LIST.name] },
+        comes_back: &["setting-lists"],
         own_routes: const { &[R::PLACE.href, R::PLACE.api_list] },
         ..FeatureRecovery::stateless(R::LIST.name)
     };

@@ -235,3 +235,9 @@ impl Actor for TrailWriter {
 pub async fn last_restore_ms(db: &dyn Executor) -> Result<Option<i64>, DbErr> {
     db::sql("SELECT MAX(at_ms) FROM node_restore", []).fetch_value(db).await
 }
+
+/// Tells whether a restore has yet to redo any action of this kind. What depends on those answers `NotYet` meanwhile.
+pub async fn is_waiting(db: &dyn Executor, kind: &str) -> Result<bool, DbErr> {
+    let select = "SELECT id FROM trail_action WHERE outcome = 'waiting' AND redo_kind = $1 LIMIT 1";
+    Ok(db::sql(select, [kind.into()]).fetch_value::<String>(db).await?.is_some())
+}

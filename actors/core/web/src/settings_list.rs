@@ -26,8 +26,6 @@ pub struct ListArea {
 pub struct ServedList {
     pub area: ListArea,
     pub l10n: Localizer,
-    /// It is false for a list of a single shop's store server, whose changes are in that server's log.
-    pub is_logged_here: bool,
 }
 
 impl ServedList {

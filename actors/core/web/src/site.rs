@@ -195,6 +195,8 @@ pub struct Site {
     features: Arc<[Pages]>,
     /// The code of the store whose server this is.
     store: Option<Arc<str>>,
+    /// These are all features of a single shop's store server, also those that this site does not serve.
+    store_features: Arc<[Pages]>,
     directory: watch::Receiver<Arc<Directory>>,
     /// Without it a repeated request is carried out again.
     pub(crate) answers: Option<Arc<dyn AnswerStore>>,
@@ -211,6 +213,7 @@ impl Site {
             rights: RightRegistry::default().with(rights_of_routes(&features)),
             features: features.into(),
             store: None,
+            store_features: Arc::default(),
             directory: watch::Sender::default().subscribe(),
             answers: None,
             openapi: Arc::default(),
@@ -254,7 +257,7 @@ impl Site {
         let place = self.features.iter().position(is_rare).unwrap_or(self.features.len());
         let mut features = self.features.to_vec();
         features.splice(place..place, taken);
-        self.with_features(features)
+        Site { store_features: store.site.features.clone(), ..self.with_features(features) }
     }
 
     fn with_features(&self, features: Vec<Pages>) -> Site {
@@ -309,6 +312,11 @@ impl Site {
         self.features.iter().find_map(|feature| feature.state.downcast_ref())
     }
 
+    /// Returns the state that the same feature has at a single shop's store server.
+    pub fn app_state_of_store<G: AppState>(&self) -> Option<&G> {
+        self.store_features.iter().find_map(|feature| feature.state.downcast_ref())
+    }
+
     /// The text of the first feature that has this key.
     pub(crate) fn find_text(&self, language: Language, key: &str) -> Option<String> {
         self.features.iter().find_map(|feature| Localizer::new(feature.texts, language).find(key))
@@ -317,7 +325,7 @@ impl Site {
     pub fn lists(&self, language: Language) -> impl Iterator<Item = ServedList> {
         self.features.iter().flat_map(move |feature| {
             let l10n = Localizer::new(feature.texts, language).for_page();
-            feature.lists.iter().map(move |&area| ServedList { area, l10n, is_logged_here: feature.origin.is_none() })
+            feature.lists.iter().map(move |&area| ServedList { area, l10n })
         })
     }
 

@@ -1,5 +1,6 @@
 //! Writes what the publisher changes into the log of changes, and carries the name of who asked for it.
 
+use program::recovery::datasets::{RowBodies, redo, redo_batch};
 use std::collections::HashMap;
 
 use actix::Message;
@@ -47,13 +48,6 @@ pub(crate) fn item_record(item: Item) -> Value {
     json!(Item { past_prices: Vec::new(), ..item })
 }
 
-/// The bodies of a row around a write. One is `None` if the row did not exist then.
-#[derive(Clone, Copy)]
-struct RowBodies<'a> {
-    before: Option<&'a [u8]>,
-    after: Option<&'a [u8]>,
-}
-
 fn decode<T: DeserializeOwned>(body: Option<&[u8]>) -> Option<T> {
     from_body(body?).ok()
 }
@@ -80,7 +74,8 @@ fn is_only_repriced(old: &Item, new: &Item) -> bool {
     old.price != new.price && *new == Item { price: new.price, past_prices: new.past_prices.clone(), ..old.clone() }
 }
 
-fn settings_change(key: &str, bodies: RowBodies<'_>, fallback: Option<&[u8]>) -> LoggedChange {
+fn settings_change(bodies: RowBodies<'_>, fallback: Option<&[u8]>) -> LoggedChange {
+    let key = bodies.key;
     let (name, store) = key.split_once('/').unwrap_or((key, ""));
     let in_force = |body: Option<&[u8]>| {
         let kind = sections::find(name).ok()?;
@@ -97,23 +92,25 @@ fn settings_change(key: &str, bodies: RowBodies<'_>, fallback: Option<&[u8]>) ->
     LoggedChange { store: store.to_owned(), action, ..LoggedChange::between(TILL_SETTINGS, key, &before, &after) }
 }
 
-fn operator_change(number: &str, bodies: RowBodies<'_>) -> LoggedChange {
+fn operator_change(bodies: RowBodies<'_>) -> LoggedChange {
+    let number = bodies.key;
     let before = json!(decode::<Operator>(bodies.before));
     let after = json!(decode::<Operator>(bodies.after));
-    let redo = bodies.before.is_some().then(|| program::recovery::datasets::redo(OPERATORS, number, bodies.after));
+    let redo = bodies.before.is_some().then(|| redo(OPERATORS, number, bodies.after));
     LoggedChange { redo, ..LoggedChange::among_stores(OPERATORS, number, &before, &after) }
 }
 
 /// `fallback` is the chain's section, which is in force where a store has none of its own.
-fn row_change(dataset: &'static str, key: &str, bodies: RowBodies<'_>, fallback: Option<&[u8]>) -> LoggedChange {
+fn row_change(dataset: &'static str, bodies: RowBodies<'_>, fallback: Option<&[u8]>) -> LoggedChange {
+    let key = bodies.key;
     match dataset {
         ITEMS => item_change(key, decode(bodies.before).as_ref(), decode(bodies.after).as_ref()),
-        TILL_SETTINGS => settings_change(key, bodies, fallback),
+        TILL_SETTINGS => settings_change(bodies, fallback),
         ITEM_PICTURES => {
             let record = |body: Option<&[u8]>| body.map_or(Value::Null, |file| json!({ "bytes": file.len() }));
             LoggedChange::between(dataset, key, &record(bodies.before), &record(bodies.after))
         }
-        OPERATORS => operator_change(key, bodies),
+        OPERATORS => operator_change(bodies),
         _ => {
             let before = json!(decode::<BarcodeRule>(bodies.before));
             let after = json!(decode::<BarcodeRule>(bodies.after));
@@ -148,29 +145,40 @@ impl PreviousRows {
         Ok(PreviousRows { dataset, keys, bodies })
     }
 
-    /// Logs how they differ now.
+    /// Logs how they differ now, and tells the trail how to bring that back.
     pub(super) async fn log(self, transaction: &DatabaseTransaction, author: &str, at_ms: i64) -> Result<(), DbErr> {
         let PreviousRows { dataset, keys, bodies } = self;
         let fallback_keys = keys.iter().filter_map(|key| fallback_key(dataset, key));
         let wanted = keys.iter().map(String::as_str).chain(fallback_keys);
         let current = encoded::bodies(transaction, dataset, wanted).await?;
 
+        let mut rows = Vec::new();
         let mut entries = Vec::new();
         for key in &keys {
-            let before = bodies.get(key).map(Vec::as_slice);
-            let after = current.get(key).map(Vec::as_slice);
-            if before == after {
+            let row = RowBodies {
+                key,
+                before: bodies.get(key).map(Vec::as_slice),
+                after: current.get(key).map(Vec::as_slice),
+            };
+            if row.before == row.after {
                 continue;
             }
             let fallback = fallback_key(dataset, key).and_then(|section| current.get(section)).map(Vec::as_slice);
-            let mut entry = row_change(dataset, key, RowBodies { before, after }, fallback);
-            if dataset == ITEMS && entry.action == "added" && entries.len() < LISTED_MAX {
-                let item = decode(after).map_or(Value::Null, item_record);
-                entry.trail_fields = LoggedChange::between(ITEMS, "", &Value::Null, &item).fields;
-            }
-            entries.push(entry);
+            entries.push(row_change(dataset, row, fallback));
+            rows.push(row);
         }
-        changes::write(transaction, author, at_ms, entries).await
+
+        // Cashiers have their own rule, because a restore must not let new ones in.
+        if dataset == OPERATORS {
+            return changes::write(transaction, author, at_ms, entries).await;
+        }
+        if rows.len() > LISTED_MAX {
+            return changes::write_together(transaction, author, at_ms, entries, redo_batch(dataset, &rows)).await;
+        }
+        for (row, entry) in rows.into_iter().zip(entries) {
+            changes::write_together(transaction, author, at_ms, vec![entry], redo(dataset, row.key, row.after)).await?;
+        }
+        Ok(())
     }
 }
 
@@ -207,8 +215,8 @@ impl ImportLog {
         let dataset = place.id.dataset;
         let mut changes = Vec::new();
         for edit in edits.iter().filter(|edit| dataset != ITEMS || edit.before.is_some()) {
-            let bodies = RowBodies { before: edit.before.as_deref(), after: edit.after.as_deref() };
-            changes.push(row_change(dataset, &edit.key, bodies, None));
+            let bodies = RowBodies { key: &edit.key, before: edit.before.as_deref(), after: edit.after.as_deref() };
+            changes.push(row_change(dataset, bodies, None));
         }
         let new_items = edits.len() - changes.len();
         ImportLog::new(place, changes, new_items)

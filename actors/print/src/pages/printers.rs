@@ -1,13 +1,16 @@
 //! The page of printers, screens and routes, with a test print.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use actix_web::web::Query;
+use db::changes::{self, LoggedChange};
+use db::trail::Redo;
 use domain::validation::ValidationError;
 use domain::validation_error;
 use messages::v1::kitchen::{
     KitchenPrinter, KitchenTicket, KitchenTicketId, OrderKind, Outlet, Route, Routing, SetRouting, TicketItem,
 };
+use sea_orm::DbErr;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use uuid::Uuid;
@@ -19,14 +22,18 @@ use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::ReportBuilder;
 use web::rights::SetUpRestaurant;
+use web::settings_list::ListArea;
 use web::texts::{Language, Localizer};
 
 use super::{spooler_answer, tickets};
+use crate::recovery::ROUTING_REDO;
 use crate::routing;
 use crate::spooler::{SpoolerStatus, TestPrint};
 use crate::tree::PrintServer;
 
 pub(super) const PATH: &str = "/kitchen/printers";
+pub(super) const LOG_AREA: ListArea =
+    ListArea { name: "kitchen_printers", title: "printers-title", href: PATH, right: SetUpRestaurant };
 const DEFAULT_COLUMNS: u32 = 42;
 /// Letters of both alphabets show whether the code page is right.
 const TEXT_SAMPLE: &str = "ABC xyz АБВ эюя 0123";
@@ -165,11 +172,40 @@ async fn save(page: PrintersPage, form_data: FormData) -> HttpResult {
     let routing = forms::read(l10n, &fields(l10n), &form_data).and_then(|values| {
         read_routing(&values.into()).map_err(|invalid| forms::refusal(l10n, forms::explain(l10n, &invalid), &invalid))
     });
-    match routing {
-        Ok(routing) => spooler_answer(page.spooler.reference().ask(SetRouting(routing)).await)?,
+    let routing = match routing {
+        Ok(routing) => routing,
         Err(refusal) => return render(&page, Flash::refused(refusal, form_data)),
-    }
+    };
+    spooler_answer(page.spooler.reference().ask(SetRouting(routing.clone())).await)?;
+    log(&page, &before.routing, &routing).await.map_err(HttpError::internal)?;
     Ok(redirect(&format!("{PATH}?done=save")))
+}
+
+/// Returns each outlet with its routes, by its name.
+fn logged_outlets(l10n: &Localizer, routing: &Routing) -> BTreeMap<String, Value> {
+    let logged = |outlet: &Outlet| {
+        let routes = routing.routes.iter().filter(|route| route.outlet == outlet.name);
+        let mut row = outlet_row(outlet);
+        row["routes"] = routes.map(|route| route_row(l10n, route)).collect();
+        row["language"] = json!(routing.language);
+        (outlet.name.clone(), row)
+    };
+    routing.outlets.iter().map(logged).collect()
+}
+
+async fn log(page: &PrintersPage, before: &Routing, after: &Routing) -> Result<(), DbErr> {
+    let Some(database) = &page.log else { return Ok(()) };
+    let old = logged_outlets(&page.l10n, before);
+    let new = logged_outlets(&page.l10n, after);
+    let change = |name: &String| {
+        let [old, new] = [&old, &new].map(|outlets| outlets.get(name).unwrap_or(&Value::Null));
+        LoggedChange::between(LOG_AREA.name, name, old, new)
+    };
+    let changes = BTreeSet::from_iter(old.keys().chain(new.keys())).into_iter().map(change).collect();
+    let redo = Redo::of_record(ROUTING_REDO, "", after);
+    let transaction = database.begin().await?;
+    changes::write_together(&transaction, &page.principal.name, page.clock.now_ms(), changes, redo).await?;
+    transaction.commit().await
 }
 
 fn read_outlet(row: &Value) -> Outlet {

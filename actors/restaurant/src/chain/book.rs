@@ -1,11 +1,12 @@
 //! Changes the chain's menu. A change, its entries in the log and its webhook calls are one transaction.
 
+use db::changes::{self, LoggedChange};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use db::database::Database;
-use domain::require;
 use domain::validation::ValidationError;
+use domain::validation_error;
 use link::datasets::{self, ROW_BYTES_MAX};
 use link::notifier::Notifier;
 use messages::codec::to_body;
@@ -116,6 +117,26 @@ impl MenuBook {
         Ok(())
     }
 
+    /// Writes the row of a store, or else the chain's menu.
+    async fn write_row(
+        &self,
+        transaction: &DatabaseTransaction,
+        who: &str,
+        store: Option<&str>,
+        body: Vec<u8>,
+        mut changes: Vec<LoggedChange>,
+    ) -> Result<(), MenuBookError> {
+        let key = store.map_or_else(|| CHAIN_KEY.to_owned(), store_key);
+        if key.len() + body.len() > ROW_BYTES_MAX {
+            return Err(validation_error!("", "bad-menu-size").into());
+        }
+        let redo = program::recovery::datasets::redo(MENUS, &key, Some(&body)).compressed();
+        let version = datasets::put(transaction, MENUS, vec![(key, body)]).await?;
+        self.events.publish(transaction, &[MenuChanged { store, version }]).await?;
+        log::name_dishes(transaction, &mut changes).await?;
+        Ok(changes::write_together(transaction, who, self.clock.now_ms(), changes, redo).await?)
+    }
+
     pub(super) async fn edit(&self) -> Result<MenuEdit<'_>, DbErr> {
         let transaction = self.lock().await?;
         let menus = ChainMenus::read(&transaction).await?;
@@ -133,15 +154,12 @@ impl MenuEdit<'_> {
     /// Validates and publishes whatever differs from before.
     pub(super) async fn commit(self, who: &str) -> Result<(), MenuBookError> {
         let MenuEdit { book, transaction, before, mut menus } = self;
-        let mut changes = Vec::new();
         menus.chain.unify_spelling();
         let has_chain_changed = menus.chain != before.chain;
         if has_chain_changed {
             menus.chain.check()?;
-            let version =
-                datasets::put(&transaction, MENUS, vec![encoded_row(CHAIN_KEY.to_owned(), &menus.chain)?]).await?;
-            book.events.publish(&transaction, &[MenuChanged { store: None, version }]).await?;
-            changes.extend(log::of_chain(&before.chain, &menus.chain));
+            let changes = log::of_chain(&before.chain, &menus.chain);
+            book.write_row(&transaction, who, None, to_body(&menus.chain), changes).await?;
         }
 
         for (store, row) in &mut menus.stores {
@@ -151,20 +169,10 @@ impl MenuEdit<'_> {
             let old_row = before.stores.get(store).cloned().unwrap_or_default();
             if *row != old_row {
                 row.overrides.check(&menus.chain)?;
-                let version = datasets::put(&transaction, MENUS, vec![encoded_row(store_key(store), row)?]).await?;
-                book.events.publish(&transaction, &[MenuChanged { store: Some(store), version }]).await?;
-                changes.extend(log::of_store(store, &old_row, row));
+                let changes = log::of_store(store, &old_row, row);
+                book.write_row(&transaction, who, Some(store), to_body(row), changes).await?;
             }
         }
-
-        log::name_dishes(&transaction, &mut changes).await?;
-        db::changes::write(&transaction, who, book.clock.now_ms(), changes).await?;
         Ok(book.publish(transaction).await?)
     }
-}
-
-fn encoded_row(key: String, value: &impl Serialize) -> Result<(String, Vec<u8>), ValidationError> {
-    let body = to_body(value);
-    require!(key.len() + body.len() <= ROW_BYTES_MAX, "", "bad-menu-size");
-    Ok((key, body))
 }

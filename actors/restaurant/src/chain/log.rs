@@ -11,7 +11,7 @@ use sea_orm::DbErr;
 use serde_json::{Value, json};
 
 use super::menus::StoreMenuRow;
-use crate::setup::{ALL_ITEMS, MenuContent, MenuEntry};
+use crate::setup::{ALL_ITEMS, MenuContent, MenuEntry, RestaurantSetup};
 
 pub(super) const AREA: &str = "menu";
 
@@ -83,8 +83,24 @@ pub(super) fn of_store(store: &str, before: &StoreMenuRow, after: &StoreMenuRow)
     changes
 }
 
+fn room_records(setup: &RestaurantSetup) -> Records {
+    let rooms = setup.rooms.iter().map(|room| (room.name.clone(), json!({ "tables": room.tables })));
+    let service = json!({ "service": setup.service, "service_scope": setup.service_scope });
+    rooms.chain([("%".to_owned(), service)]).collect()
+}
+
+/// Words a change of a store's own menu, its rooms or its service charge.
+pub(crate) fn of_setup(store: &str, before: &RestaurantSetup, after: &RestaurantSetup) -> Vec<LoggedChange> {
+    let mut changes = of_chain(&before.own_menu(), &after.own_menu());
+    changes.extend(differences(&room_records(before), &room_records(after)));
+    for change in &mut changes {
+        change.store = store.to_owned();
+    }
+    changes
+}
+
 /// The list of changes shows no store, so the name has that too.
-pub(super) async fn name_dishes(db: &dyn Executor, changes: &mut [LoggedChange]) -> Result<(), DbErr> {
+pub(crate) async fn name_dishes(db: &dyn Executor, changes: &mut [LoggedChange]) -> Result<(), DbErr> {
     let subjects = Vec::from_iter(changes.iter().map(|change| change.subject.as_str()));
     let items = read::by_keys::<Item>(db, ITEMS, subjects).await?;
     for change in changes.iter_mut().filter(|change| change.subject != change.store) {

@@ -4,6 +4,9 @@ pub(super) mod floor;
 pub(super) mod home;
 mod tabs;
 
+use db::changes::{self, LoggedChange};
+use db::trail::Redo;
+use sea_orm::DbErr;
 use std::time::{Duration, Instant};
 
 use actix_web::web::Query;
@@ -29,7 +32,7 @@ use crate::menu::DISHES_MAX;
 use crate::menu_keeper::{PublishedMenu, PutSetup};
 use crate::setup::cells::find_tax;
 use crate::setup::{MenuContent, NONE, RestaurantSetup};
-use crate::tree::RestaurantHandle;
+use crate::tree::{RestaurantHandle, SETUP_REDO};
 
 pub(super) const PATH: &str = "/restaurant/menu";
 /// An item that was just added at the head office gets this long to arrive.
@@ -126,9 +129,20 @@ fn refusal(page: &SetupPage, invalid: &ValidationError) -> HttpError {
 
 async fn store(page: &SetupPage, setup: RestaurantSetup) -> Result<(), HttpError> {
     setup.check().map_err(|invalid| refusal(page, &invalid))?;
+    let before = page.menu.borrow().clone();
+    let changes = chain::log::of_setup(page.records.store.as_str(), &before.setup, &setup);
+    let redo = Redo::of_record(SETUP_REDO, "", &setup).compressed();
     let stored =
         page.put_setup.ask(PutSetup(setup)).await.map_err(|_| HttpError::busy(page.tr("refusal-no-answer")))?;
-    stored.map_err(HttpError::internal)
+    stored.map_err(HttpError::internal)?;
+    log(page, changes, redo).await.map_err(HttpError::internal)
+}
+
+async fn log(page: &SetupPage, mut changes: Vec<LoggedChange>, redo: Redo) -> Result<(), DbErr> {
+    let transaction = page.log.begin().await?;
+    chain::log::name_dishes(&transaction, &mut changes).await?;
+    changes::write_together(&transaction, &page.principal.name, page.clock.now_ms(), changes, redo).await?;
+    transaction.commit().await
 }
 
 /// A store that has no catalogue yet cannot judge the items, and takes any.

@@ -226,7 +226,7 @@ fn the_owner_of_a_single_shop_sets_up_a_printer_and_replaces_shelf_labels() {
 
         settings.press(&owner, "remove").await.unwrap();
         assert!(refusal(FilledForm::on(&page, PRINT).press(&owner, "print").await).contains("no such printer"));
-        let log = store_admin(&mut shop).await.json("/api/v1/changes?area=label_printers").await;
+        let log = owner.json("/api/v1/changes?area=label_printers").await;
         let actions = log["changes"].as_array().unwrap().iter().map(|change| change["action"].as_str().unwrap());
         assert_eq!(Vec::from_iter(actions), ["removed", "changed", "added"]);
         shop.close().await;

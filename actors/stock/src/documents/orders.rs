@@ -8,7 +8,8 @@ use domain::stock::document::{DocumentLine, DocumentState, StockDocument, StockD
 use domain::validation_error;
 use sea_orm::DbErr;
 
-use super::{answers, get, note, note_in_trail, queries, store};
+use super::{answers, get, list_in_trail, note, queries, store};
+use crate::recovery::{self, StockStep};
 use crate::reports::number;
 use crate::rules::document::orders::OrderRest;
 use crate::rules::document::outstanding;
@@ -63,10 +64,23 @@ pub(super) async fn decide_with(
     let mut order = get(&change.transaction, delivery.basis).await?;
     let deliveries = answers(&change.transaction, order.id).await?;
     if !outstanding(&order, &deliveries).is_empty() {
-        note(change, order.id, who, action_of(rest), number(delivery)).await?;
-        store(change, &mut order).await?;
+        note_rest(change, who, &mut order, rest, number(delivery)).await?;
     }
     Ok(())
+}
+
+/// `delivery` is the number of the one with which it was decided, or else empty.
+pub(crate) async fn note_rest(
+    change: &StockTransaction,
+    who: &str,
+    order: &mut StockDocument,
+    rest: OrderRest,
+    delivery: String,
+) -> Result<(), DbErr> {
+    note(change, order.id, who, action_of(rest), delivery.clone()).await?;
+    store(change, order).await?;
+    let redo = recovery::redo(who, StockStep::RestDecided { order: order.id, rest, delivery });
+    list_in_trail(change, who, "saved", order, Some(redo)).await
 }
 
 impl Stock {
@@ -83,9 +97,7 @@ impl Stock {
             return Err(validation_error!("", "bad-not-order").into());
         }
 
-        note(&change, id, who, action_of(rest), String::new()).await?;
-        store(&change, &mut order).await?;
-        note_in_trail(&change, who, "saved", &order).await?;
+        note_rest(&change, who, &mut order, rest, String::new()).await?;
         let deliveries = answers(&change.transaction, id).await?;
         change.transaction.commit().await?;
         Ok(outstanding(&order, &deliveries))

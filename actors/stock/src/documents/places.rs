@@ -49,7 +49,7 @@ fn named_places(document: &mut StockDocument) -> Vec<&mut String> {
 }
 
 /// Gives a draft's places their spelling. One that the list lacks is added to it.
-pub(super) async fn admit(change: &StockTransaction, draft: &mut StockDocument) -> Result<(), StockError> {
+pub(crate) async fn admit(change: &StockTransaction, draft: &mut StockDocument) -> Result<(), StockError> {
     if named_places(draft).is_empty() {
         return Ok(());
     }

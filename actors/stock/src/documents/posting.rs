@@ -31,7 +31,8 @@ const NAMED_MAX: usize = 10;
 /// An older date is a mistyped year.
 const AGE_MAX: TimeDelta = TimeDelta::days(5 * 366);
 
-pub(super) async fn post(
+/// Only a document that is posted again after a restore has a number already.
+pub(crate) async fn post(
     change: &StockTransaction,
     who: &str,
     mut document: StockDocument,
@@ -49,7 +50,9 @@ pub(super) async fn post(
     }
     check_references(change, &document).await?;
 
-    document.number = next_number(change, &document).await?;
+    if document.number == 0 {
+        document.number = next_number(change, &document).await?;
+    }
     document.state = DocumentState::Posted;
     store(change, &mut document).await?;
     note(change, document.id, who, "posted", String::new()).await?;
@@ -103,7 +106,7 @@ async fn next_number(change: &StockTransaction, document: &StockDocument) -> Res
     counters::next(transaction, &counter, last.unwrap_or(0)).await
 }
 
-pub(super) async fn reverse(change: &StockTransaction, who: &str, document: StockDocument) -> Result<(), StockError> {
+pub(crate) async fn reverse(change: &StockTransaction, who: &str, document: StockDocument) -> Result<(), StockError> {
     let reversals = cancel(change, who, document.clone()).await?;
     book(change, &document, reversals, PostingCause::Document(document.id)).await?;
     postpone_stock_start(change, &document).await?;

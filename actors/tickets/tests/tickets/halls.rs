@@ -253,3 +253,11 @@ fn a_hall_is_drawn_by_dragging_and_by_keyboard() {
         house.close().await;
     });
 }
+
+#[test]
+fn the_largest_hall_fits_an_action_of_the_trail() {
+    let design = sandbox::house::block("Arena", 200, 250);
+    let redo = db::trail::Redo::step("hall", &design).compressed();
+    assert!(redo.state.get().len() < db::trail::ACTION_BYTES_MAX, "{} bytes", redo.state.get().len());
+    assert_eq!(redo.plain_state().expect("it is whole").get(), serde_json::to_string(&design).expect("JSON"));
+}

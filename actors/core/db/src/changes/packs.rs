@@ -146,7 +146,7 @@ impl PackQuery<'_> {
 }
 
 #[derive(Debug, Default)]
-pub struct PackedEntries {
+pub struct FoundEntries {
     /// The newest come first.
     pub entries: Vec<change_log::Model>,
     /// The search gave up at this id, and older entries may fit as well.
@@ -183,7 +183,7 @@ async fn candidates(db: &dyn Executor, query: &PackQuery<'_>) -> Result<Vec<Cand
 }
 
 /// Finds the newest entries that fit the query.
-pub async fn search(db: &dyn Executor, query: &PackQuery<'_>) -> Result<PackedEntries, DbErr> {
+pub async fn search(db: &dyn Executor, query: &PackQuery<'_>) -> Result<FoundEntries, DbErr> {
     let packs = candidates(db, query).await?;
     let searched_to = packs.get(query.packs_max() - 1).map(|oldest| oldest.id.clone());
 
@@ -203,5 +203,5 @@ pub async fn search(db: &dyn Executor, query: &PackQuery<'_>) -> Result<PackedEn
             break;
         }
     }
-    Ok(PackedEntries { entries, searched_to })
+    Ok(FoundEntries { entries, searched_to })
 }

@@ -187,3 +187,13 @@ fn a_change_is_seen_whole_or_not_at_all() {
         same(&server.database, &till.database).await;
     });
 }
+
+#[test]
+fn a_dataset_without_rows_also_jumps_after_a_restore() {
+    play(async {
+        let dir = TempDir::new().unwrap();
+        let hq = Server::start(&dir, "hq.db").await;
+        TableDatasets::new(hq.database.clone()).jump(&[ITEMS]).await.unwrap();
+        assert!(version(&hq.database.reader, ITEMS).await.unwrap() >= 1_000_000);
+    });
+}

@@ -13,7 +13,7 @@ use web::routes::api::{JsonResponse, JsonResult, delete, get, post, put};
 
 use super::list::ARCHIVED;
 use super::page::author;
-use super::typed::{RecordError, RemovalOutcome};
+use super::typed::{ListChangeError, RemovalOutcome};
 use super::{Record, RecordsPage, StoredRecord};
 
 type RecordFields = Map<String, Value>;
@@ -48,7 +48,7 @@ pub(super) fn routes<R: Record>() -> Vec<GuardedRoute> {
     ]
 }
 
-fn refusal<R: Record>(page: &RecordsPage<R>) -> impl Fn(RecordError) -> HttpError {
+fn refusal<R: Record>(page: &RecordsPage<R>) -> impl Fn(ListChangeError) -> HttpError {
     move |error| error.refusal(&page.l10n, &[])
 }
 

@@ -13,7 +13,7 @@ use web::rights::RequiredRight;
 use web::routes::{GuardedRoute, get, post};
 use web::settings_list::{CountedTab, SettingsList, SettingsRow, SideSheet, UsageFold};
 
-use super::typed::{RecordError, RemovalOutcome};
+use super::typed::{ListChangeError, RemovalOutcome};
 use super::{ActionOutcome, Author, Record, RecordUse, RecordsPage, StoredRecord};
 
 const CHANGE_LOG: &str = "/changes";
@@ -51,7 +51,7 @@ pub(super) fn author<R: Record>(page: &RecordsPage<R>) -> Author<'_> {
     Author { who: &page.principal.name, at_ms: page.site.clock.now_ms() }
 }
 
-fn refusal<R: Record>(page: &RecordsPage<R>) -> impl Fn(RecordError) -> HttpError {
+fn refusal<R: Record>(page: &RecordsPage<R>) -> impl Fn(ListChangeError) -> HttpError {
     move |error| error.refusal(&page.l10n, &R::fields(page))
 }
 
@@ -178,14 +178,13 @@ async fn edit_sheet<R: Record>(page: &RecordsPage<R>, stored: &StoredRecord<R>) 
         button("archive", page.tr("record-archive"))
     };
 
-    let is_logged_here = page.site.list(page.l10n.language(), R::LIST.name).is_some_and(|list| list.is_logged_here);
     let changes = with_query(CHANGE_LOG, [("area", R::LIST.name), ("subject", stored.id.as_str())]);
     Ok(SideSheet {
         title: stored.record.name().to_owned(),
         form: edit_form(page, stored),
         archive: Some(archive),
         usage: Some(UsageFold { uses, remove }),
-        history: (is_logged_here && page.leads_to(CHANGE_LOG)).then(|| PageLink::new(page.tr("history"), changes)),
+        history: page.leads_to(CHANGE_LOG).then(|| PageLink::new(page.tr("history"), changes)),
     })
 }
 

@@ -44,7 +44,7 @@ pub struct StoredRecord<R> {
 }
 
 #[derive(Debug)]
-pub(super) enum RecordError {
+pub(super) enum ListChangeError {
     Unknown,
     Invalid(Vec<ValidationError>),
     Database(DbErr),
@@ -59,19 +59,19 @@ pub(super) enum RemovalOutcome {
     Archived,
 }
 
-impl From<DbErr> for RecordError {
-    fn from(error: DbErr) -> RecordError {
-        RecordError::Database(error)
+impl From<DbErr> for ListChangeError {
+    fn from(error: DbErr) -> ListChangeError {
+        ListChangeError::Database(error)
     }
 }
 
-impl RecordError {
+impl ListChangeError {
     /// A field that is not among `fields` is called by its name.
     pub(super) fn refusal(self, l10n: &Localizer, fields: &[Field]) -> HttpError {
         match self {
-            RecordError::Unknown => HttpError::not_found(l10n.tr("record-unknown")),
-            RecordError::Invalid(errors) => forms::refuse_invalid(l10n, fields, &errors),
-            RecordError::Database(error) => HttpError::internal(error),
+            ListChangeError::Unknown => HttpError::not_found(l10n.tr("record-unknown")),
+            ListChangeError::Invalid(errors) => forms::refuse_invalid(l10n, fields, &errors),
+            ListChangeError::Database(error) => HttpError::internal(error),
         }
     }
 }
@@ -161,8 +161,8 @@ impl<R: Record> Records<R> {
         Ok(in_use.map(|stored| (stored.id, stored.record)).collect())
     }
 
-    pub(super) async fn get(&self, id: &str) -> Result<StoredRecord<R>, RecordError> {
-        self.all().await?.into_iter().find(|stored| stored.id == id).ok_or(RecordError::Unknown)
+    pub(super) async fn get(&self, id: &str) -> Result<StoredRecord<R>, ListChangeError> {
+        self.all().await?.into_iter().find(|stored| stored.id == id).ok_or(ListChangeError::Unknown)
     }
 
     pub(super) async fn uses(&self, stored: &StoredRecord<R>) -> Result<Vec<RecordUse>, DbErr> {
@@ -172,12 +172,12 @@ impl<R: Record> Records<R> {
     }
 
     /// Adds the record, or replaces the one with its id.
-    pub(super) async fn save(&self, author: Author<'_>, stored: &StoredRecord<R>) -> Result<(), RecordError> {
+    pub(super) async fn save(&self, author: Author<'_>, stored: &StoredRecord<R>) -> Result<(), ListChangeError> {
         self.write(author, stored, stored.record.check()).await
     }
 
     /// A record that a stricter rule would now refuse can still be archived.
-    pub(super) async fn archive(&self, author: Author<'_>, stored: StoredRecord<R>) -> Result<(), RecordError> {
+    pub(super) async fn archive(&self, author: Author<'_>, stored: StoredRecord<R>) -> Result<(), ListChangeError> {
         self.write(author, &StoredRecord { is_archived: true, ..stored }, Vec::new()).await
     }
 
@@ -186,12 +186,12 @@ impl<R: Record> Records<R> {
         author: Author<'_>,
         stored: &StoredRecord<R>,
         own_errors: Vec<ValidationError>,
-    ) -> Result<(), RecordError> {
+    ) -> Result<(), ListChangeError> {
         let record = stored.to_json();
         let mut list = self.store.open().await?;
         let errors = [check_place(list.records(), &stored.id, &record, R::IN_USE_MAX), own_errors].concat();
         if !errors.is_empty() {
-            return Err(RecordError::Invalid(errors));
+            return Err(ListChangeError::Invalid(errors));
         }
         list.put(author, &stored.id, record).await?;
         Ok(list.commit().await?)
@@ -201,7 +201,7 @@ impl<R: Record> Records<R> {
         &self,
         author: Author<'_>,
         stored: StoredRecord<R>,
-    ) -> Result<RemovalOutcome, RecordError> {
+    ) -> Result<RemovalOutcome, ListChangeError> {
         if !self.uses(&stored).await?.is_empty() {
             return self.archive(author, stored).await.map(|()| RemovalOutcome::Archived);
         }

@@ -1,0 +1,96 @@
+//! What the back office has entered after a backup reads the same once the head office is restored.
+
+use domain::ids::ItemCode;
+use reqwest::Method;
+use sandbox::in_system;
+use sandbox::visitor::Visitor;
+use serde_json::{Value, json};
+
+use super::checks::soon;
+use super::company::{Company, Mishap, Node, Server, Storage};
+
+const DOCUMENTS: &str = "/api/v1/stock/documents";
+const ENTRIES: &str = "/api/v1/stock/suppliers/1/entries";
+
+async fn post(office: &Visitor, path: &str, body: Value) -> Value {
+    office.send_json(Method::POST, path, &body).await["id"].take()
+}
+
+async fn enter(office: &Visitor, kind: &str, quantity: &str, mut document: Value) -> Value {
+    document["kind"] = json!(kind);
+    document["store"] = json!("S1");
+    document["lines"] = json!([{ "item": "B7", "quantity": quantity, "price": "50" }]);
+    post(office, DOCUMENTS, document).await
+}
+
+async fn keep_books(office: &Visitor) {
+    let item = |number| json!({ "code": format!("B{number}"), "name": "Bulk", "price": "5.00", "vat": "10" });
+    post(office, "/api/v1/items", (1..=120).map(item).collect()).await;
+    office.send_json(Method::PUT, "/api/v1/items/B7", &json!({ "name": "Seven", "price": "7.00", "vat": "10" })).await;
+    office.send_json(Method::DELETE, "/api/v1/items/B8", &Value::Null).await;
+    office.send_json(Method::PUT, "/api/v1/menu", &json!({ "entries": [{ "what": "SOUP" }], "groups": [] })).await;
+    post(office, "/api/v1/stock/suppliers", json!({ "name": "Dairy", "payment_days": 30 })).await;
+
+    let order = enter(office, "order", "30", json!({ "state": "posted", "party": "1" })).await;
+    let first = json!({ "state": "posted", "party": "1", "basis": order, "reference": "A-1" });
+    enter(office, "delivery", "20", first).await;
+    let wrong = enter(office, "delivery", "5", json!({ "state": "posted", "party": "1", "reference": "A-2" })).await;
+    post(office, &format!("{DOCUMENTS}/{wrong}/reverse"), Value::Null).await;
+    let count = enter(office, "count", "18", json!({ "state": "draft" })).await;
+    post(office, &format!("{DOCUMENTS}/{count}/post"), Value::Null).await;
+    enter(office, "write_off", "1", json!({ "state": "draft" })).await;
+
+    let invoice = office.json(ENTRIES).await["unpaid"][0]["id"].take();
+    post(office, ENTRIES, json!({ "kind": "payment", "amount": "400", "settles": invoice })).await;
+    let mistyped = post(office, ENTRIES, json!({ "kind": "payment", "amount": "9" })).await;
+    post(office, &format!("{ENTRIES}/{mistyped}/void"), Value::Null).await;
+}
+
+async fn read_books(office: &Visitor) -> Value {
+    let mut documents = Vec::new();
+    for id in 1..=5 {
+        let mut document = office.json(&format!("{DOCUMENTS}/{id}")).await;
+        document["version"] = Value::Null;
+        documents.push(document);
+    }
+    let account = office.json(ENTRIES).await;
+    let levels = office.json("/api/v1/stock/levels?store=S1").await["levels"].take();
+    let payment = account["entries"].as_array().and_then(|all| all.iter().find(|entry| entry["kind"] == "payment"));
+    json!({
+        "items": office.json("/api/v1/items?limit=1000").await["items"],
+        "menu": office.json("/api/v1/menu").await["entries"],
+        "documents": documents,
+        "levels": levels,
+        "owed": account["closing"],
+        "unpaid": account["unpaid"][0]["unpaid"],
+        "settles_its_invoice": payment.is_some_and(|payment| payment["settles"] == account["unpaid"][0]["id"]),
+    })
+}
+
+#[test]
+#[ignore = "slow"]
+fn items_menus_stock_documents_and_payments_come_back_from_a_store_after_a_lost_disk() {
+    in_system(async {
+        let mut company = Company::with_stores(Storage::Files, &[Server::Shop]).await;
+        let head_office = Node::Server(Server::HeadOffice);
+        company.back_up(head_office);
+        keep_books(company.office()).await;
+        let before = read_books(company.office()).await;
+        assert_eq!([&before["owed"], &before["unpaid"]], ["700.00", "700.00"], "{before}");
+        assert_eq!(before["settles_its_invoice"], true);
+        assert!(before["levels"].to_string().contains("18"), "{before}");
+
+        company.restore(head_office, Mishap::DiskLost).await;
+        let office = company.office();
+        assert_eq!(read_books(office).await, before);
+        assert_eq!(office.json("/api/v1/backups/undone?outcome=lost").await["actions"], json!([]));
+        let catalogue = &company.till(Server::Shop).node().catalogue;
+        soon(async || {
+            let price = catalogue.by_code(&ItemCode("B7".to_owned())).await?.map(|item| item.price.to_string());
+            anyhow::ensure!(price.as_deref() == Some("7.00"), "the till has {price:?}");
+            Ok(())
+        })
+        .await;
+        company.close().await;
+    });
+}
