@@ -280,6 +280,7 @@ fn accounts(context: &mut NodeContext, deps: &HqDeps) -> Registration {
 /// | `accounts/book` | the root's book of customer accounts | reloaded; stores continue with the rights they hold |
 /// | `accounts/ticks` | everything in accounts that depends on time | restarted |
 /// | `accounts/port` | takes plain transfers, if the settings open it | restarted; programs connect again |
+/// | `accounts/events` | tells webhooks of changed customers | restarted; goes on from its last block |
 /// | `accounts/tiers` | moves customers up and down by what they bought | restarted; checks all customers again |
 fn accounts_root(context: &mut NodeContext, deps: &HqDeps) -> anyhow::Result<()> {
     let empty = || Root::new(RootPolicy::default());
@@ -300,6 +301,7 @@ fn accounts_root(context: &mut NodeContext, deps: &HqDeps) -> anyhow::Result<()>
         last_zone: deps.last_zone.clone(),
     };
 
+    let events = processing::events::follow_customers(context, &deps.accounts);
     let tree = context.tree.group("accounts", Strategy::OneForOne);
     // Nothing that a customer has expires before the day has ended in all stores.
     let ports = tiers.clone();
@@ -324,6 +326,7 @@ fn accounts_root(context: &mut NodeContext, deps: &HqDeps) -> anyhow::Result<()>
         tree.child(ChildSpec::of("accounts/port", "port_server", move || server.clone()));
     }
 
+    tree.child(events);
     tree.child(ChildSpec::of("accounts/tiers", "tier_watch", move || TierWatch::new(tiers.clone())));
     Ok(())
 }

@@ -11,6 +11,7 @@ pub mod campaigns;
 pub mod commands;
 mod customer_import;
 pub mod desk;
+pub mod events;
 pub mod head_note;
 pub mod host;
 pub mod intake;

@@ -27,6 +27,8 @@ pub enum EventKind {
     ItemsChanged,
     #[strum(serialize = "prices.changed")]
     PricesChanged,
+    #[strum(serialize = "customers.changed")]
+    CustomersChanged,
     #[strum(serialize = "stock.changed")]
     StockChanged,
     #[strum(serialize = "order.changed")]
@@ -90,6 +92,11 @@ impl EventPublisher {
     /// Tells whether any webhook could ever hear from this publisher.
     pub fn has_queue(&self) -> bool {
         self.0.is_some()
+    }
+
+    /// Tells whether a webhook wants this kind now, so that nothing need be read for it otherwise.
+    pub async fn is_wanted(&self, db: &dyn Executor, kind: EventKind) -> Result<bool, DbErr> {
+        Ok(self.queue_for(db, kind).await?.is_some())
     }
 
     /// The events are sent if `transaction` is committed. They are encoded only if a webhook wants their kind.

@@ -121,3 +121,4 @@ event-items-changed = Changes of items
 event-prices-changed = Price changes that are published or ended
 event-ticket-order-changed = Changes of online orders of tickets
 event-setting-changed = Changes of suppliers, partners and other lists of settings
+event-customers-changed = Changes of customers

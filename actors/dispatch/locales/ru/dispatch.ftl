@@ -121,3 +121,4 @@ event-items-changed = Изменения товаров
 event-prices-changed = Опубликованные и завершённые переоценки
 event-ticket-order-changed = Изменения онлайн-заказов билетов
 event-setting-changed = Изменения поставщиков, партнёров и других списков настроек
+event-customers-changed = Изменения покупателей

@@ -121,3 +121,4 @@ event-items-changed = Зміни товарів
 event-prices-changed = Опубліковані й завершені переоцінки
 event-ticket-order-changed = Зміни онлайн-замовлень квитків
 event-setting-changed = Зміни постачальників, партнерів та інших списків налаштувань
+event-customers-changed = Зміни покупців

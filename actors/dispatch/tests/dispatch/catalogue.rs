@@ -1,4 +1,4 @@
-//! Webhooks about items and prices.
+//! Webhooks about items, prices and customers.
 
 use reqwest::Method;
 use sandbox::shop::Shop;
@@ -7,14 +7,16 @@ use sandbox::{in_system, until};
 use serde_json::{Value, json};
 
 #[test]
-fn a_webhook_hears_of_changed_and_removed_items_and_of_published_prices() {
+fn a_webhook_hears_of_changed_and_removed_items_of_published_prices_and_of_customers() {
     in_system(async {
         let receiver = Receiver::start();
         let mut shop = Shop::open_on_server().await;
         let owner = shop.visitor("admin").await;
         let url = format!("http://{}/site", receiver.address);
         let hook = [("name", "site"), ("url", &url), ("events", "items.changed"), ("events", "prices.changed")];
-        owner.submit("/deliveries/channel?kind=webhook", &hook).await;
+        owner
+            .submit("/deliveries/channel?kind=webhook", &[&hook[..], &[("events", "customers.changed")]].concat())
+            .await;
         let hears = async |kind: &str, field: &str, code: &str| {
             let names_it =
                 |event: &Value| event["data"][field].as_array().is_some_and(|codes| codes.contains(&code.into()));
@@ -30,6 +32,17 @@ fn a_webhook_hears_of_changed_and_removed_items_and_of_published_prices() {
         hears("items.changed", "changed", "TEA").await;
         hears("items.changed", "removed", "PASTE").await;
         hears("prices.changed", "items", "MILK").await;
+
+        shop.run(r#"{"do":"account","card":"7000000077","name":"Vera","opening":{"points":"1"}}"#).await;
+        let id = owner.json("/api/accounts/customers/7000000077").await["owner"].take();
+        let names_her = |event: &Value| event["data"]["changed"].as_array().is_some_and(|ids| ids.contains(&id));
+        let call =
+            until("the customer", async || receiver.calls().into_iter().find(|call| names_her(&call.event))).await;
+        assert!(
+            call.event["type"] == "customers.changed" && !call.event.to_string().contains("Vera"),
+            "{}",
+            call.event
+        );
         shop.close().await;
         receiver.stop().await;
     });

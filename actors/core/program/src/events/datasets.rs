@@ -57,7 +57,7 @@ async fn publish_next<E: RowsEvent>(database: &Database, events: &EventPublisher
     let mut cursors = node_settings::read_for_update::<u64>(&transaction, CURSORS).await?;
     let cursor = cursors.entry(E::DATASET.to_owned()).or_default();
     let mut rows = Vec::new();
-    if events.queue_for(&transaction, E::KIND).await?.is_some() {
+    if events.is_wanted(&transaction, E::KIND).await? {
         rows = encoded::changes(&transaction, E::DATASET, *cursor, ROWS_PER_EVENT).await?;
     }
     *cursor = rows.last().map_or(head.max(*cursor), |row| row.version);
