@@ -172,13 +172,14 @@ impl RecoveryRunner {
     }
 
     async fn redo(&self, action: &TrailAction, handlers: &RedoHandlers) -> anyhow::Result<RedoOutcome> {
-        let Some((redo, handler)) = action.redo.as_ref().zip(handlers.redo.as_ref()) else {
+        let Some(handler) = &handlers.redo else {
             return Ok(RedoOutcome::Lost);
         };
         if losses::is_overtaken(&self.trail.database.reader, action).await? {
             return Ok(RedoOutcome::Lost);
         }
-        let Some(state) = redo.plain_state() else { return Ok(RedoOutcome::Lost) };
+        let state = db::trail::redo_state(&self.trail.database.reader, action).await?;
+        let Some(state) = state else { return Ok(RedoOutcome::Lost) };
         handler(state).await
     }
 

@@ -6,19 +6,21 @@
 use data_encoding::BASE64;
 use domain::text::shortened_line;
 use migrations::shared::trail_action;
-use sea_orm::{DbErr, EntityTrait, Set};
+use sea_orm::{DbErr, EntityTrait, QueryTrait, Set};
 use serde::{Deserialize, Serialize};
 use serde_json::value::{RawValue, to_raw_value};
 use serde_json::{Map, Value};
 use uuid::Uuid;
 
-use crate::{Executor, QueryExt, keep_existing};
+use crate::{Executor, QueryExt, SelectExt, keep_existing};
 
-/// An action must fit a request of the link. A larger one has its [`Redo`] compressed. If that is not enough, it is kept
-/// without its fields, or without its [`Redo`].
+/// An action must fit a request of the link. A larger one has its [`Redo`] compressed. If that is not enough, further
+/// actions carry its parts. Beyond that, it is kept without its fields, or without its [`Redo`].
 pub const ACTION_BYTES_MAX: usize = 256 * 1024;
 /// A longer state would not fit even when it is compressed.
 const STATE_BYTES_MAX: usize = 16 << 20;
+const PART_BYTES: usize = 192 * 1024;
+const PARTS_MAX: usize = 16;
 const COMPRESSION_LEVEL: i32 = 3;
 const TEXT_CHARS_MAX: usize = 2_000;
 const LIST_ITEMS_MAX: usize = 200;
@@ -71,13 +73,16 @@ pub struct Redo {
     /// If so, `state` is a string with the Base64 of its compressed JSON.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_compressed: bool,
+    /// So many other actions have the compressed text instead, in their details.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub part_count: Option<usize>,
 }
 
 impl Redo {
     /// For something that is safe to do again whatever has happened since.
     pub fn step(kind: &str, state: &impl Serialize) -> Redo {
         let state = to_raw_value(state).expect("our values have only texts as keys");
-        Redo { kind: kind.to_owned(), key: None, state, is_compressed: false }
+        Redo { kind: kind.to_owned(), key: None, state, is_compressed: false, part_count: None }
     }
 
     /// For the new state of a record.
@@ -93,16 +98,6 @@ impl Redo {
         }
         let Ok(bytes) = zstd::bulk::compress(self.state.get().as_bytes(), COMPRESSION_LEVEL) else { return self };
         Redo { key: self.key, is_compressed: true, ..Redo::step(&self.kind, &BASE64.encode(&bytes)) }
-    }
-
-    /// Returns the state as it was noted, or `None` if it is damaged.
-    pub fn plain_state(&self) -> Option<Box<RawValue>> {
-        if !self.is_compressed {
-            return Some(self.state.clone());
-        }
-        let text: String = serde_json::from_str(self.state.get()).ok()?;
-        let json = zstd::bulk::decompress(&BASE64.decode(text.as_bytes()).ok()?, STATE_BYTES_MAX).ok()?;
-        RawValue::from_string(String::from_utf8(json).ok()?).ok()
     }
 }
 
@@ -160,18 +155,34 @@ impl TrailAction {
         serde_json::to_string(self).expect("an action has only texts as keys")
     }
 
-    /// Returns a copy without the parts that make it larger than [`ACTION_BYTES_MAX`].
-    fn fitted(&self) -> TrailAction {
+    /// Parts sort just before their action, so that whoever has the action has them too.
+    fn part_id(&self, index: usize) -> String {
+        format!("{:.24}{index:08x}", self.id)
+    }
+
+    /// Returns actions of at most [`ACTION_BYTES_MAX`] that stand for this one, which is the last of them.
+    fn fitted(&self) -> Vec<TrailAction> {
         let mut action = self.clone();
-        action.redo = action.redo.map(Redo::compressed);
-        action.redo.take_if(|redo| redo.state.get().len() > ACTION_BYTES_MAX);
+        let mut parts = Vec::new();
+        action.redo = action.redo.map(Redo::compressed).filter(|redo| redo.state.get().len() <= PARTS_MAX * PART_BYTES);
+        if let Some(redo) = action.redo.as_mut().filter(|redo| redo.state.get().len() > PART_BYTES) {
+            for (index, text) in redo.state.get().as_bytes().chunks(PART_BYTES).enumerate() {
+                let details = String::from_utf8_lossy(text).into_owned();
+                parts.push(TrailAction {
+                    id: self.part_id(index),
+                    at_ms: self.at_ms,
+                    details,
+                    ..TrailAction::default()
+                });
+            }
+            redo.state = RawValue::NULL.to_owned();
+            redo.part_count = Some(parts.len());
+        }
         if action.to_json().len() > ACTION_BYTES_MAX {
             action.fields.clear();
         }
-        if action.to_json().len() > ACTION_BYTES_MAX {
-            action.redo = None;
-        }
-        action
+        parts.push(action);
+        parts
     }
 
     #[must_use]
@@ -188,14 +199,18 @@ pub async fn write(db: &dyn Executor, action: &TrailAction) -> Result<bool, DbEr
 
 /// Returns the statement of [`write`], for a batch.
 pub fn insert(action: &TrailAction) -> impl QueryExt + Send + use<> {
-    let mut body = action.to_json();
-    let fitted = (body.len() > ACTION_BYTES_MAX).then(|| action.fitted());
-    if let Some(fitted) = &fitted {
-        body = fitted.to_json();
-    }
+    let body = action.to_json();
+    let rows = if body.len() <= ACTION_BYTES_MAX {
+        vec![row(action, body)]
+    } else {
+        action.fitted().iter().map(|part| row(part, part.to_json())).collect()
+    };
+    trail_action::Entity::insert_many(rows).on_conflict(keep_existing()).into_query()
+}
 
-    let redo = fitted.as_ref().unwrap_or(action).redo.as_ref();
-    let row = trail_action::ActiveModel {
+fn row(action: &TrailAction, body: String) -> trail_action::ActiveModel {
+    let redo = action.redo.as_ref();
+    trail_action::ActiveModel {
         id: Set(action.id.clone()),
         kept_ms: Set(chrono::Utc::now().timestamp_millis()),
         area: Set(action.area.clone()),
@@ -204,6 +219,26 @@ pub fn insert(action: &TrailAction) -> impl QueryExt + Send + use<> {
         is_sealed: Set(false),
         body: Set(body),
         ..Default::default()
+    }
+}
+
+/// Returns the state of the action's [`Redo`] as it was noted. It is `None` if there is none, or if it is not whole.
+pub async fn redo_state(db: &dyn Executor, action: &TrailAction) -> Result<Option<Box<RawValue>>, DbErr> {
+    let Some(redo) = &action.redo else { return Ok(None) };
+    let Some(part_count) = redo.part_count else {
+        return Ok(if redo.is_compressed { decompress(redo.state.get()) } else { Some(redo.state.clone()) });
     };
-    trail_action::Entity::insert(row).on_conflict(keep_existing())
+    let mut state = String::new();
+    for index in 0..part_count.min(PARTS_MAX) {
+        let stored = trail_action::Entity::find_by_id(action.part_id(index)).fetch_optional(db).await?;
+        let part = stored.and_then(|row| serde_json::from_str::<TrailAction>(&row.body).ok());
+        state += &part.unwrap_or_default().details;
+    }
+    Ok(decompress(&state))
+}
+
+fn decompress(state: &str) -> Option<Box<RawValue>> {
+    let text: String = serde_json::from_str(state).ok()?;
+    let json = zstd::bulk::decompress(&BASE64.decode(text.as_bytes()).ok()?, STATE_BYTES_MAX).ok()?;
+    RawValue::from_string(String::from_utf8(json).ok()?).ok()
 }

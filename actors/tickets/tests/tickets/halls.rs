@@ -1,5 +1,7 @@
 //! Halls that change: renamed zones, relabelled seats, removal, and the editor.
 
+use db::QueryExt;
+use db::trail::{self, Redo, TrailAction};
 use reqwest::Method;
 use runtime::clock::Clock;
 use sandbox::browser::Browser;
@@ -255,9 +257,21 @@ fn a_hall_is_drawn_by_dragging_and_by_keyboard() {
 }
 
 #[test]
-fn the_largest_hall_fits_an_action_of_the_trail() {
-    let design = sandbox::house::block("Arena", 200, 250);
-    let redo = db::trail::Redo::step("hall", &design).compressed();
-    assert!(redo.state.get().len() < db::trail::ACTION_BYTES_MAX, "{} bytes", redo.state.get().len());
-    assert_eq!(redo.plain_state().expect("it is whole").get(), serde_json::to_string(&design).expect("JSON"));
+fn the_largest_hall_comes_whole_from_the_trail() {
+    sandbox::in_system(async {
+        let house = sandbox::house::House::open(0, 0).await;
+        let database = &house.chain.store(&house.store).expect("it runs").database;
+        let design = sandbox::house::block("Arena", 200, 250);
+        let action = TrailAction::new("tickets", "saved", "Arena").redone_by(Redo::step("hall", &design));
+        trail::write(&database.writer, &action).await.expect("it is written");
+
+        let bodies =
+            db::sql("SELECT body FROM trail_action", []).fetch_column::<String>(&database.reader).await.unwrap();
+        assert!(bodies.iter().all(|body| body.len() <= trail::ACTION_BYTES_MAX));
+        let mut stored = bodies.iter().map(|body| serde_json::from_str::<TrailAction>(body).unwrap());
+        let stored = stored.find(|stored| stored.id == action.id).expect("the action is there");
+        let state = trail::redo_state(&database.reader, &stored).await.unwrap().expect("it is whole");
+        assert!(state.get() == serde_json::to_string(&design).unwrap());
+        house.close().await;
+    });
 }
