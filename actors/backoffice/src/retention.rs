@@ -21,7 +21,7 @@ const PURGE_INTERVAL: Duration = Duration::from_secs(6 * 3_600);
 const RECEIPTS_AT_ONCE: u64 = 2_000;
 
 /// A child that deletes receipts older than `period`.
-pub fn retention(database: Database, clock: Clock, period: Months) -> ChildSpec<PeriodicTask> {
+pub fn task(database: Database, clock: Clock, period: Months) -> ChildSpec<PeriodicTask> {
     let purge = async move || purge_oldest_day(&database, clock.trusted(), period).await;
     PeriodicTask::spec("database/retention", PURGE_INTERVAL, PURGE_INTERVAL, purge)
 }

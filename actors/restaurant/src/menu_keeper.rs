@@ -24,7 +24,7 @@ use tokio::time::timeout;
 use uuid::Uuid;
 
 use crate::chain::menus::{CHAIN_KEY, StoreMenuRow, read_row, store_key};
-use crate::earlier_tills::EarlierMenu;
+use crate::compat::EarlierMenu;
 use crate::menu::{DISHES_MAX, Menu};
 use crate::pricing::{PricingRules, read_promotions};
 use crate::setup::{EntryFinder, MenuContent, MenuEntry, RestaurantSetup};

@@ -28,8 +28,8 @@ use uuid::Uuid;
 
 use self::late_facts::CorrectionState;
 use crate::command::{OrderCommand, OrderResult, Request};
+use crate::compat::can_serve;
 use crate::decide::{DecisionContext, decide};
-use crate::earlier_tills::can_serve;
 use crate::event::{OrderEvent, OrderFact};
 use crate::floor::Floor;
 use crate::kitchen::OutgoingTickets;

@@ -57,7 +57,7 @@ pub(crate) struct OrderSyncRequest {
     pub(crate) inbox: Option<Uuid>,
     /// The last command whose effects it has stored.
     pub(crate) seen: u64,
-    /// It is false from the tills of earlier releases: see [`crate::earlier_tills`].
+    /// It is false from the tills of earlier releases: see [`crate::compat`].
     pub(crate) has_named_taxes: bool,
     /// The till only waits until the server is past this revision, for [`SYNC_INTERVAL`] at most.
     pub(crate) wait_after: Option<u64>,

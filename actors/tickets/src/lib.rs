@@ -26,7 +26,7 @@ pub mod best;
 pub mod chain;
 mod change_log;
 pub mod code;
-mod earlier_tills;
+mod compat;
 pub mod ids;
 pub mod office;
 pub mod pages;

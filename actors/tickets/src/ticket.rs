@@ -54,7 +54,7 @@ impl TicketIssue {
 
 /// It carries its own texts, since plans and prices change after the sale.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-// The derived code becomes plain functions, which `earlier_tills` calls.
+// The derived code becomes plain functions, which `compat` calls.
 #[serde(remote = "Self")]
 pub struct Ticket {
     pub grant: TicketGrant,

@@ -42,7 +42,7 @@ use crate::VenueTime;
 use crate::admission::TicketUsage;
 use crate::chain::wire::ProgrammeDelivery;
 use crate::code::{TicketGrant, TicketPublicKey};
-use crate::earlier_tills;
+use crate::compat;
 use crate::ids::{SessionId, TicketId};
 use crate::plan::{HallDesign, HallId, SeatNo, SeatingPlan};
 use crate::programme::{HallHead, Programme, Session};
@@ -294,7 +294,7 @@ impl Venue {
 
     fn publish(&mut self, now: VenueTime) {
         self.programme = Arc::new(self.programme_of(&self.setup, now));
-        self.earlier_programme = Arc::new(earlier_tills::programme(&self.programme));
+        self.earlier_programme = Arc::new(compat::programme(&self.programme));
         self.log_changed_sessions();
     }
 

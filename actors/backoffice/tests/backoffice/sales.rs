@@ -1,7 +1,7 @@
 //! The sales report by everything, and what it refuses.
 
 use backoffice::today::{self, StoreDay, TodayByStore};
-use backoffice::{old, tills};
+use backoffice::{retention, tills};
 use messages::v1::document::ShiftOpened;
 
 use super::*;
@@ -168,7 +168,7 @@ async fn receipts_that_a_store_keeps_no_longer_leave_their_sums() {
     let third = runtime::clock::Clock::by_hand(at("2026-12-27T00:00:00+03:00")).trusted();
     // Of each till the oldest day: three receipts of S1, one of S2.
     for (day, gone) in [(first, 0), (third, 4), (third, 0)] {
-        assert_eq!(old::purge_oldest_day(&shop.database, day, chrono::Months::new(1)).await.unwrap(), gone);
+        assert_eq!(retention::purge_oldest_day(&shop.database, day, chrono::Months::new(1)).await.unwrap(), gone);
     }
     assert_eq!(shop.csv("sales", &[]).await, before);
 }

@@ -264,7 +264,9 @@ for (const table of document.querySelectorAll("table")) {
   if (!addRow || rows.length === 0) continue;
   table.tHead?.rows[0].insertCell();
   for (const row of rows) {
-    const remove = create("button", { type: "button", className: "row-remove", textContent: "×", ariaLabel: `${removeRow} 0` });
+    // Tab goes straight on to the next row. With the keyboard, a row is removed by emptying it.
+    const remove = create("button", { type: "button", className: "row-remove", textContent: "×", tabIndex: -1 });
+    remove.ariaLabel = `${removeRow} 0`;
     row.insertCell().append(remove);
   }
   const pattern = /** @type {HTMLTableRowElement} */ (rows[rows.length - 1].cloneNode(true));

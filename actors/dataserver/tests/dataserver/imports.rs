@@ -140,8 +140,8 @@ async fn a_price_by_hand_does_not_wait_for_a_long_import() {
         assert_eq!((second.items.len(), second.next_after), (50, None));
         let named = browse::items(&hq.database.reader, "", "ITEM 1999", None, 5).await.unwrap();
         let codes: Vec<&str> = named.items.iter().map(|item| item.code.0.as_str()).collect();
-        assert_eq!(codes, ["I01999", "I19990", "I19991", "I19992", "I19993"]);
-        assert_eq!((named.next_after.as_deref(), named.cut_short), (Some("I19993"), false));
+        assert_eq!(codes, ["I01999", "I11999", "I19990", "I19991", "I19992"]);
+        assert_eq!((named.next_after.as_deref(), named.cut_short), (Some("I19992"), false));
         let rare = browse::items(&hq.database.reader, "", "nothing is called this", None, 5).await.unwrap();
         assert!(rare.items.is_empty() && rare.cut_short && rare.next_after.is_some());
     })

@@ -15,7 +15,7 @@ use crate::ids::SessionId;
 use crate::plan::{HallId, SeatNo, SeatingPlan};
 use crate::ticket_error::TicketError;
 use crate::wire::{RefundShare, SeatAllotment, TicketFact, TicketRequest, TicketSyncRequest, TicketSyncResponse};
-use crate::{VenueTime, earlier_tills};
+use crate::{VenueTime, compat};
 
 /// A machine keeps this many keys. Tickets that were signed with an older key no longer admit.
 const KEYS_MAX: usize = 8;
@@ -26,7 +26,7 @@ impl Venue {
     /// Returns the body of the answer.
     pub fn handle_request(&mut self, till: TillId, request: TicketRequest, now: VenueTime) -> Vec<u8> {
         let is_earlier = self.earlier_machines.contains(&till);
-        let readable = |refusal| if is_earlier { earlier_tills::refusal(refusal) } else { refusal };
+        let readable = |refusal| if is_earlier { compat::refusal(refusal) } else { refusal };
         match request {
             TicketRequest::Sync(report) => to_body(&self.sync(till, *report, now)),
             TicketRequest::Plan { hall, from } => to_body(&self.part_of_plan(hall, from)),
@@ -44,7 +44,7 @@ impl Venue {
             }
             TicketRequest::Scan { code, scan } => {
                 let verdict = self.scan(&code, scan, now);
-                to_body(&Ok::<_, TicketError>(if is_earlier { earlier_tills::verdict(verdict) } else { verdict }))
+                to_body(&Ok::<_, TicketError>(if is_earlier { compat::verdict(verdict) } else { verdict }))
             }
             TicketRequest::AtGate { action, code, scan } => {
                 to_body(&Ok::<_, TicketError>(self.act_at_gate(action, &code, scan, now)))

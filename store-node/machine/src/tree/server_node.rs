@@ -95,7 +95,7 @@ async fn start_tree(
     let storage = housekeeping(&mut tree, &folder, &database);
     tree.child(directory.follower(&datasets_changed));
     if let Some(months) = parts.kept {
-        tree.child(backoffice::old::retention(database.clone(), clock.clone(), months));
+        tree.child(backoffice::retention::task(database.clone(), clock.clone(), months));
     }
 
     tree.group("hq", Strategy::OneForOne);
