@@ -49,9 +49,7 @@ async fn keep_books(office: &Visitor) {
 async fn read_books(office: &Visitor) -> Value {
     let mut documents = Vec::new();
     for id in 1..=5 {
-        let mut document = office.json(&format!("{DOCUMENTS}/{id}")).await;
-        document["version"] = Value::Null;
-        documents.push(document);
+        documents.push(office.json(&format!("{DOCUMENTS}/{id}")).await);
     }
     let account = office.json(ENTRIES).await;
     let levels = office.json("/api/v1/stock/levels?store=S1").await["levels"].take();

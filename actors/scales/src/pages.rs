@@ -91,7 +91,8 @@ fn routes() -> Vec<GuardedRoute> {
         get("/labels/sheet.svg", Some(OperateScales), |route| route.to(labels::sheet_picture)),
         post("/labels", Some(OperateScales), |route| route.to(labels::hang)),
         get(printing::PATH, Some(OperateScales), |route| route.to(printing::page)),
-        post(printing::PATH, Some(OperateScales), |route| route.to(printing::act)),
+        // A job has a key of its own, and the other buttons must show the labels as they are now.
+        post(printing::PATH, Some(OperateScales), |route| route.to(printing::act)).repeatable(),
         get(printing::PREVIEW, Some(OperateScales), |route| route.to(printing::preview)),
     ]
 }

@@ -115,6 +115,8 @@ async fn store(change: &StockTransaction, who: &str, document: StockDocument) ->
     }
     let is_posted = document.state == DocumentState::Posted;
     let mut document = if is_posted { as_draft(&document) } else { document };
+    // Storing it counts as a change, which its version has already.
+    document.version = document.version.saturating_sub(1);
     places::admit(change, &mut document).await?;
     if is_posted {
         return Box::pin(posting::post(change, who, document)).await.map(drop);

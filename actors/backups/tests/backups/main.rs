@@ -65,18 +65,21 @@ fn a_restore_keeps_revocations_skips_used_numbers_and_lists_what_is_lost() {
         assert_eq!(try_token().await, StatusCode::OK);
         shop.command("hq", &["backup", "copy"]).unwrap();
 
-        let lost_count = count_stock(&shop).await;
-        let lost_promotion = promote(&shop, "A mistake").await;
+        let later_count = count_stock(&shop).await;
+        let later_promotion = promote(&shop, "Later").await;
         admin.post("/users/tokens", &[("do", "revoke"), ("name", "old")]).await.unwrap();
+        admin.submit("/users", &[("do", "add"), ("name", "intruder"), ("role", "hq_admin")]).await;
         hq.kill();
         let _hq = restore_head_office(&shop).await;
 
         assert_eq!(try_token().await, StatusCode::UNAUTHORIZED);
-        assert_ne!(count_stock(&shop).await, lost_count);
-        assert_ne!(promote(&shop, "Another").await, lost_promotion);
+        assert_ne!(count_stock(&shop).await, later_count);
+        assert_ne!(promote(&shop, "Another").await, later_promotion);
         let admin = Visitor::sign_in(&shop.site(), "admin", ADMIN_PASSWORD).await.unwrap();
-        let page = admin.page("/backups").await;
-        assert!(page.contains("A mistake") && page.contains(&lost_count) && page.contains("Items: MILK"), "{page}");
+        let lost = admin.page("/backups").await;
+        assert!(lost.contains("intruder") && !lost.contains(&later_count), "{lost}");
+        let redone = admin.page("/backups?node=head+office&outcome=redone").await;
+        assert!(redone.contains("Later") && redone.contains(&later_count) && redone.contains("MILK"), "{redone}");
     });
 }
 

@@ -67,7 +67,7 @@ fn alarms_receipts_and_saved_reports_arrive_and_outlive_a_refusal_and_a_crash() 
             "alarms": [{ "to": "ops@example.com", "language": "ru" }, { "to": "s2@example.com", "stores": ["S2"] }],
             "webhooks": [{
                 "name": "bi", "url": format!("http://127.0.0.1:{hook}/in"), "secret": SECRET, "stores": ["S1"],
-                "events": program::events::EventKind::names(),
+                "events": ["alarm.raised", "alarm.cleared", "receipt.closed", "shift.closed", "stock.changed"],
             }],
         }))
         .expect("settings");

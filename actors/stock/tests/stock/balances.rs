@@ -7,10 +7,10 @@ use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use reqwest::Method;
 use sandbox::books::document;
-use sandbox::in_system;
 use sandbox::shop::Shop;
 use sandbox::stock_room::enter;
 use sandbox::visitor::Visitor;
+use sandbox::{in_system, until};
 use serde_json::{Value, json};
 use stock::Stock;
 
@@ -120,11 +120,10 @@ impl BalanceTrial {
         assert_eq!(unpaid, balance(day).max(Money::ZERO), "{day}");
     }
 
-    /// The store is cut off for a round. A restore takes the head office back to the round's beginning.
+    /// The store is cut off for a round. A restore from the round's beginning must lose nothing.
     async fn round(&mut self, is_restored: bool) {
         set_line(&mut self.shop, false).await;
         let backup = ServerBackup::take(&mut self.shop, BackedUpServer::HeadOffice).await;
-        let backed_up = self.known.clone();
         for _ in 0..harness::effort::share(15, STEPS_IN_ROUND) {
             if self.random.random_range(0..5) == 0 {
                 self.receive_at_store().await;
@@ -135,7 +134,8 @@ impl BalanceTrial {
         if is_restored {
             backup.restore(&mut self.shop).await;
             self.admin = self.shop.visitor("admin").await;
-            self.known = backed_up;
+            let is_done = async || self.admin.json("/api/v1/backups").await["restores"][0]["is_redoing"] == false;
+            until("the restore has ended", async || is_done().await.then_some(())).await;
             self.check(days_ago(0).date_naive()).await;
         }
 

@@ -5,6 +5,7 @@ use db::scratch;
 use domain::ids::ItemCode;
 use domain::item::Item;
 use domain::money::Money;
+use domain::stock::document::DocumentState;
 use domain::stock::document::StockDocumentKind;
 use domain::vat::VatRate;
 use sandbox::books::{add_items, document, supplier};
@@ -251,7 +252,9 @@ fn after_a_restore_of_the_head_office_the_copy_forgets_what_the_books_have_lost(
         };
         deliver(&mut shop, "MILK", 1).await;
         let backup = ServerBackup::take(&mut shop, BackedUpServer::HeadOffice).await;
-        deliver(&mut shop, "BREAD", 20).await;
+        // Like an import, this item does not come back, so its delivery cannot be posted again.
+        add_items(&office(&mut shop), vec!["IMPORTED".to_owned()]).await;
+        deliver(&mut shop, "IMPORTED", 20).await;
         copied(&mut shop, &pieces_in_all(21)).await;
 
         // The lost revision is used again before the store asks.
@@ -260,6 +263,8 @@ fn after_a_restore_of_the_head_office_the_copy_forgets_what_the_books_have_lost(
         deliver(&mut shop, "BAG", 300).await;
         set_line(&mut shop, true).await;
         copied(&mut shop, &pieces_in_all(301)).await;
+        let kept = shop.chain().hq().expect("it runs").stock().document(2).await.expect("it is kept");
+        assert_eq!((kept.state, kept.lines[0].item.as_str()), (DocumentState::Draft, "IMPORTED"));
         shop.close().await;
     });
 }

@@ -334,10 +334,12 @@ fn a_repeated_request_or_a_restored_node_neither_repeats_an_order_nor_brings_bac
         let first = circuit.booker.json(PROGRAMME).await;
         circuit.keyed(Method::PUT, PROGRAMME, "first", &first).await;
         circuit.edit(|programme| programme["prices"][0]["price"] = json!("480.00")).await;
-        assert_eq!(circuit.keyed(Method::PUT, PROGRAMME, "first", &first).await["prices"][0]["price"], "480.00");
+        circuit.keyed(Method::PUT, PROGRAMME, "first", &first).await;
+        assert_eq!(circuit.booker.json(PROGRAMME).await["prices"][0]["price"], "480.00");
         let later = json!({ "action": "change", "sessions": [1], "minutes_later": 30 });
-        assert!(circuit.keyed(Method::POST, ORDERS, "first", &later).await.to_string().contains("another request"));
         let answer = circuit.keyed(Method::POST, ORDERS, "move", &later).await;
+        let other = json!({ "action": "change", "sessions": [1], "minutes_later": 45 });
+        assert!(circuit.keyed(Method::POST, ORDERS, "move", &other).await.to_string().contains("another request"));
         assert_eq!(circuit.keyed(Method::POST, ORDERS, "move", &later).await["id"], answer["id"]);
         circuit.shows(VENUE, "T18:30").await;
 

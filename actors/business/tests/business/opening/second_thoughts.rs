@@ -84,11 +84,17 @@ fn a_second_till_follows_a_shop_that_was_restored_as_a_whole() {
         let backup = scratch.path().join("backup");
         let backup = backup.to_str().expect("a plain path");
         store_node(folder.path(), &["backup", backup]);
-        owner.post("/settings/business", &[vec![("name", "Mill Grocer")], london].concat()).await.expect("saved");
+        owner
+            .post("/settings/business", &[vec![("name", "Mill Grocer")], london.clone()].concat())
+            .await
+            .expect("saved");
         till.shows("Mill Grocer").await;
         drop(shop);
         store_node(folder.path(), &["restore", backup]);
         let _shop = run_with_ports(folder.path(), port, tills_port);
-        till.shows("Corner Grocer").await;
+        let owner = sign_in(&at).await;
+        assert_eq!(owner.json("/api/v1/business").await["name"], "Mill Grocer");
+        owner.post("/settings/business", &[vec![("name", "Quay Grocer")], london].concat()).await.expect("saved");
+        till.shows("Quay Grocer").await;
     });
 }
