@@ -126,6 +126,9 @@ fn what_is_used_is_archived_and_every_error_stands_at_its_field() {
         let page = owner.post(PAGE, &[("do", "add"), ("name", "SMALL"), ("above", "-1")]).await.unwrap_err();
         assert!(page.contains("An archived entry has this name") && page.contains("-1.00 is not between"), "{page}");
 
+        let page = owner.post(PAGE, &[("do", "add"), ("name", "small"), ("above", "much")]).await.unwrap_err();
+        assert!(page.contains("An archived entry has this name") && page.contains("is not an amount"), "{page}");
+
         let misspelt = office.refusal(Method::POST, API, json!({ "name": "A", "above": "1", "tokn": "x" })).await;
         assert!(misspelt.contains("400") && misspelt.contains("tokn"), "{misspelt}");
         let unknown = office.refusal(Method::PUT, &format!("{API}/none"), json!({ "name": "A", "above": "1" })).await;
@@ -153,6 +156,7 @@ fn rows_of_a_form_are_added_while_they_are_typed_and_can_be_removed() {
             "[...document.querySelectorAll('.side-sheet tbody tr')].filter((row) => row.offsetHeight).length";
         browser.holds(&format!("document.querySelector('.row-add') && {shown_rows} === 1")).await;
 
+        browser.holds("document.activeElement.name === 'name'").await;
         // The server has sent fewer blank rows than this.
         for number in 1..=10 {
             browser.key_in(&format!("tr:nth-child({number}) [name='contacts.person']"), &format!("P{number}")).await;

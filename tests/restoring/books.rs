@@ -10,6 +10,7 @@ use super::checks::soon;
 use super::company::{Company, Mishap, Node, Server, Storage};
 
 const DOCUMENTS: &str = "/api/v1/stock/documents";
+const OFFERS: &str = "/api/v1/stock/suppliers/1/offers";
 const ENTRIES: &str = "/api/v1/stock/suppliers/1/entries";
 
 async fn post(office: &Visitor, path: &str, body: Value) -> Value {
@@ -21,6 +22,13 @@ async fn enter(office: &Visitor, kind: &str, quantity: &str, mut document: Value
     document["store"] = json!("S1");
     document["lines"] = json!([{ "item": "B7", "quantity": quantity, "price": "50" }]);
     post(office, DOCUMENTS, document).await
+}
+
+/// It sends the same request each time.
+async fn pay(office: &Visitor) {
+    let payment = json!({ "kind": "payment", "amount": "400", "settles": 1 });
+    let request = office.ask(Method::POST, ENTRIES).header("idempotency-key", "pay-1").json(&payment);
+    request.send().await.and_then(reqwest::Response::error_for_status).expect("it is accepted");
 }
 
 async fn keep_books(office: &Visitor) {
@@ -41,27 +49,35 @@ async fn keep_books(office: &Visitor) {
     enter(office, "write_off", "1", json!({ "state": "draft" })).await;
 
     let invoice = office.json(ENTRIES).await["unpaid"][0]["id"].take();
-    post(office, ENTRIES, json!({ "kind": "payment", "amount": "400", "settles": invoice })).await;
+    assert_eq!(invoice, 1);
+    pay(office).await;
     let mistyped = post(office, ENTRIES, json!({ "kind": "payment", "amount": "9" })).await;
     post(office, &format!("{ENTRIES}/{mistyped}/void"), Value::Null).await;
+
+    office.send_json(Method::PUT, OFFERS, &json!([{ "item": "B7", "article": "A7", "price": "48" }])).await;
+    post(office, DOCUMENTS, json!({
+        "kind": "move", "store": "S1", "state": "posted", "party": "Shed", "lines": [{ "item": "B7", "quantity": "2" }],
+    }))
+    .await;
+    office.submit("/stock/places?store=S1&place=Shed", &[("do", "rename"), ("name", "Barn")]).await;
+    let promotion =
+        post(office, "/api/v1/promotions", json!({ "name": "Fifth", "offer": { "off": { "percent": "20" } } })).await;
+    post(office, &format!("/api/v1/promotions/{promotion}/end"), json!({})).await;
 }
 
 async fn read_books(office: &Visitor) -> Value {
     let mut documents = Vec::new();
-    for id in 1..=5 {
+    for id in 1..=6 {
         documents.push(office.json(&format!("{DOCUMENTS}/{id}")).await);
     }
-    let account = office.json(ENTRIES).await;
     let levels = office.json("/api/v1/stock/levels?store=S1").await["levels"].take();
-    let payment = account["entries"].as_array().and_then(|all| all.iter().find(|entry| entry["kind"] == "payment"));
     json!({
         "items": office.json("/api/v1/items?limit=1000").await["items"],
         "menu": office.json("/api/v1/menu").await["entries"],
         "documents": documents,
         "levels": levels,
-        "owed": account["closing"],
-        "unpaid": account["unpaid"][0]["unpaid"],
-        "settles_its_invoice": payment.is_some_and(|payment| payment["settles"] == account["unpaid"][0]["id"]),
+        "account": office.json(ENTRIES).await,
+        "offers": office.json(OFFERS).await,
     })
 }
 
@@ -74,12 +90,17 @@ fn items_menus_stock_documents_and_payments_come_back_from_a_store_after_a_lost_
         company.back_up(head_office);
         keep_books(company.office()).await;
         let before = read_books(company.office()).await;
-        assert_eq!([&before["owed"], &before["unpaid"]], ["700.00", "700.00"], "{before}");
-        assert_eq!(before["settles_its_invoice"], true);
+        assert_eq!(before["account"]["closing"], "700.00", "{before}");
+        assert_eq!(before["documents"][5]["document"]["party"], "Barn");
         assert!(before["levels"].to_string().contains("18"), "{before}");
 
+        let ended_s = "SELECT CAST(strftime('%s', until_at) AS INTEGER) FROM pricing_record WHERE state = 'stopped'";
+        let ended = company.query(Server::HeadOffice, ended_s).await.expect("the promotion has ended");
+
         company.restore(head_office, Mishap::DiskLost).await;
+        assert_eq!(company.query(Server::HeadOffice, ended_s).await, Some(ended));
         let office = company.office();
+        pay(office).await;
         assert_eq!(read_books(office).await, before);
         assert_eq!(office.json("/api/v1/backups/undone?outcome=lost").await["actions"], json!([]));
         let catalogue = &company.till(Server::Shop).node().catalogue;

@@ -300,7 +300,7 @@ impl Company {
     }
 
     /// No interface says how far a trail has travelled, so this looks into the server's database.
-    async fn query(&self, server: Server, select: &str) -> Option<i64> {
+    pub(super) async fn query(&self, server: Server, select: &str) -> Option<i64> {
         let file = match server {
             Server::HeadOffice => self.path("hq/hq.sqlite"),
             store => self.path(&format!("{0}/{0}/store.sqlite", store.code())),

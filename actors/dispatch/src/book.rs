@@ -2,14 +2,14 @@
 
 use program::events::EventPublisher;
 use program::feature::NodeContext;
-use program::records::{Author, RecordList, RecordStore};
+use program::records::{Author, RecordList, RecordState, RecordStore};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use db::{Executor, QueryExt};
 use domain::validation::ValidationError;
 use domain::validation_error;
-use sea_orm::DbErr;
+use sea_orm::{DatabaseTransaction, DbErr};
 use serde_json::{Value, json};
 use tokio::sync::{Mutex, watch};
 
@@ -127,13 +127,27 @@ impl ChannelBook {
         }
         list.put(author, &id, json!(edit.after)).await?;
         if edit.after.is_none() {
-            let unsent = "DELETE FROM delivery WHERE channel = $1 AND due_ms IS NOT NULL";
-            db::sql(unsent, [id.as_str().into()]).execute(list.transaction()).await?;
-            packs::discard(list.transaction(), &id).await?;
+            discard_unsent(list.transaction(), &id).await?;
         }
         list.commit().await?;
         self.reload().await?;
         Ok(())
+    }
+
+    /// What the backup still had to send on a channel goes when that is removed again.
+    pub(crate) fn take_part_in_restores(self: &Arc<Self>, context: &NodeContext) {
+        let book = self.clone();
+        context.restore_steps.redo(CHANNELS.name, async move |state: RecordState| {
+            let removed = state.stored.is_null().then(|| state.id.clone());
+            let outcome = book.store.redo(state).await?;
+            book.reload().await?;
+            if let Some(id) = removed {
+                let transaction = book.store.database().begin().await?;
+                discard_unsent(&transaction, &id).await?;
+                transaction.commit().await?;
+            }
+            Ok(outcome)
+        });
     }
 
     fn change(&self, stored: &mut ChannelsById, edit: &ChannelEdit<'_>) -> Result<(), ValidationError> {
@@ -150,4 +164,10 @@ impl ChannelBook {
         }
         Ok(())
     }
+}
+
+async fn discard_unsent(transaction: &DatabaseTransaction, channel: &str) -> Result<(), DbErr> {
+    let unsent = "DELETE FROM delivery WHERE channel = $1 AND due_ms IS NOT NULL";
+    db::sql(unsent, [channel.into()]).execute(transaction).await?;
+    packs::discard(transaction, channel).await.map(drop)
 }

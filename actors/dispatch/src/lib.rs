@@ -84,6 +84,7 @@ pub fn register(
     works: bool,
 ) -> Registration {
     outbox.channels.of_file.check()?;
+    outbox.channels.take_part_in_restores(context);
     context.apply.add(Arc::new(outbox.clone()));
     let saved = SavedReports {
         outbox: outbox.clone(),

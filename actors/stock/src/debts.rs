@@ -105,7 +105,7 @@ pub(crate) async fn note_document(
     let by_terms = document.invoice_day.unwrap_or(day) + Days::new(payment_days.unwrap_or(0).into());
     let credited = of_document(transaction, document.basis).await?.filter(|_| !kind.adds_to_debt());
     let entry = Model {
-        id: 0,
+        id: change.origin.debt_entry.unwrap_or(0),
         supplier: document.party.clone(),
         store: document.store.clone(),
         kind: <&str>::from(kind).to_owned(),
@@ -176,15 +176,13 @@ pub(crate) struct EnteredDebt {
     pay_by: NaiveDate,
     amount: i64,
     settles: Option<i64>,
-    /// The entry of a document gets another id when that is posted again.
-    settled_document: Option<i64>,
     reference: String,
     note: String,
 }
 
 impl EnteredDebt {
     fn into_entry(self, who: &str) -> Model {
-        let EnteredDebt { id, supplier, kind, day, pay_by, amount, settles, reference, note, .. } = self;
+        let EnteredDebt { id, supplier, kind, day, pay_by, amount, settles, reference, note } = self;
         let who = who.to_owned();
         let store = String::new();
         Model {
@@ -215,9 +213,9 @@ pub(crate) async fn enter_again(
         return Ok(());
     }
     suppliers::get(transaction, &entered.supplier).await?;
-    if let Some(document) = entered.settled_document {
-        entered.settles = of_document(transaction, document).await?.map(|invoice| invoice.id);
-    }
+    // Its invoice may not have come back.
+    let invoice = Entity::find_by_id(entered.settles.unwrap_or(0)).fetch_optional(transaction).await?;
+    entered.settles = invoice.map(|invoice| invoice.id);
     Ok(insert(change, entered.into_entry(who)).await.map(drop)?)
 }
 
@@ -235,10 +233,8 @@ impl StockTransaction {
         let day = new.day.unwrap_or(self.now.date_naive());
         new.check(day, self)?;
         let supplier = suppliers::get(&self.transaction, supplier).await?.id;
-        let mut settled_document = None;
         if let Some(id) = new.settles {
             let invoice = Entity::find_by_id(id).fetch_optional(&self.transaction).await?;
-            settled_document = invoice.as_ref().and_then(|invoice| invoice.document);
             if !invoice.is_some_and(|it| it.supplier == supplier && it.amount > 0 && it.voided_by.is_none()) {
                 return Err(validation_error!("settles", "bad-no-invoice").into());
             }
@@ -252,7 +248,6 @@ impl StockTransaction {
             pay_by: new.pay_by.unwrap_or(day),
             amount: new.kind.signed(new.amount).minor(),
             settles: new.settles,
-            settled_document,
             reference: new.reference,
             note: new.note,
         };

@@ -88,7 +88,7 @@ pub(crate) async fn note(
 ) -> Result<(), DbErr> {
     let text = "INSERT INTO stock_change (document, number, at_ms, who, action, detail) \
                 SELECT $1, COALESCE(MAX(number), 0) + 1, $2, $3, $4, $5 FROM stock_change WHERE document = $1";
-    let values = values![id, change.now.timestamp_millis(), who, action, detail];
+    let values = values![id, change.origin.at_ms.unwrap_or(change.now.timestamp_millis()), who, action, detail];
     db::sql(text, values).execute(&change.transaction).await.map(drop)
 }
 
@@ -99,7 +99,8 @@ pub(crate) async fn note_in_trail(
     verb: &str,
     document: &StockDocument,
 ) -> Result<(), DbErr> {
-    list_in_trail(change, who, verb, document, recovery::redo_of_document(who, document)).await
+    let redo = if change.lists_in_trail { recovery::redo_of_document(change, who, document).await? } else { None };
+    list_in_trail(change, who, verb, document, redo).await
 }
 
 /// Describes the document for the report of a restore. Without `redo` somebody must enter it again.

@@ -80,6 +80,7 @@ use crate::locks::LockScope;
 pub use crate::metrics::register_metrics;
 use crate::pages::StockBackend;
 use crate::ports::StockPorts;
+use crate::recovery::StepOrigin;
 use crate::sales::arrivals::SharedBacklog;
 use crate::sales::follower::{ROUND_PAUSE, SalesFollower};
 pub use crate::sales::moved_days::move_sales;
@@ -88,9 +89,9 @@ use crate::stores::office::StockAnswers;
 
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "stock",
-    comes_back: &["suppliers", "stock-documents"],
+    comes_back: &["suppliers", "stock-documents", "stock-setup"],
     jumps: &["stock-documents"],
-    loses: &["stock-setup"],
+    loses: &["stock-periods"],
     own_routes: &["/stock", "/api/v1/stock"],
 };
 /// A store's trail brings back its waiting deliveries, and its copy catches up by itself.
@@ -168,6 +169,8 @@ pub struct Stock {
     events: EventPublisher,
     /// The trail brings documents back after a restore, unless their sender does.
     lists_in_trail: bool,
+    /// The log and the trail name this person for changes of the set-up.
+    author: Arc<str>,
 }
 
 /// One change of the ledger.
@@ -182,6 +185,7 @@ struct StockTransaction {
     balance_cache: Arc<BalanceCache>,
     events: EventPublisher,
     lists_in_trail: bool,
+    origin: StepOrigin,
 }
 
 impl StockTransaction {
@@ -225,6 +229,7 @@ impl Stock {
             balance_cache: Arc::default(),
             events: EventPublisher::default(),
             lists_in_trail: true,
+            author: Arc::default(),
         }
     }
 
@@ -232,6 +237,10 @@ impl Stock {
     #[must_use]
     pub fn publishing_to(self, events: EventPublisher) -> Stock {
         Stock { events, ..self }
+    }
+
+    pub(crate) fn acting_for(&self, who: &str) -> Stock {
+        Stock { author: who.into(), ..self.clone() }
     }
 
     /// Begins a change that has the whole ledger to itself.
@@ -252,6 +261,7 @@ impl Stock {
             balance_cache: self.balance_cache.clone(),
             events: self.events.clone(),
             lists_in_trail: self.lists_in_trail,
+            origin: StepOrigin::default(),
         })
     }
 }

@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::catalogue::NamesByCode;
 use crate::invoice::articles::ARTICLE;
+use crate::recovery::setup::SetupStep;
 use crate::rows::{KEYS_MAX, in_keys, values};
 use crate::rules::document::check_line;
 use crate::{Stock, StockError, StockTransaction, suppliers};
@@ -150,7 +151,7 @@ impl Stock {
         check_count("lines", all.len(), OFFERS_AT_ONCE_MAX)?;
         let change = self.begin().await?;
         let is_list = all.len() > 1;
-        for (number, terms) in (1_usize..).zip(all) {
+        for (number, terms) in (1_usize..).zip(all.clone()) {
             match change.put_offer(supplier, terms).await {
                 Err(StockError::Invalid(invalid)) if is_list => {
                     return Err(invalid.within(&number.to_string(), ".").into());
@@ -158,6 +159,7 @@ impl Stock {
                 outcome => outcome?,
             }
         }
+        self.note_setup(&change.transaction, SetupStep::Offers { supplier: supplier.to_owned(), offers: all }).await?;
         Ok(change.transaction.commit().await?)
     }
 
@@ -165,6 +167,8 @@ impl Stock {
         let change = self.begin().await?;
         change.delete_from("stock_article", supplier, item).await?;
         change.delete_from("stock_offer", supplier, item).await?;
+        let step = SetupStep::OfferRemoved { supplier: supplier.to_owned(), item: item.to_owned() };
+        self.note_setup(&change.transaction, step).await?;
         change.transaction.commit().await
     }
 }

@@ -1,16 +1,22 @@
-//! Enters again, in their order, the documents and payments that a restore has taken away.
+//! Enters again, in their order, the documents, payments and settings that a restore has taken away.
 //!
 //! A document keeps its id, its number and its time. One that can no longer be posted stays as a draft, and is listed as
 //! lost.
 
+pub(crate) mod setup;
+
+use db::QueryExt;
 use db::trail::Redo;
 use domain::stock::document::{DocumentState, StockDocument};
 use program::feature::NodeContext;
 use program::recovery::{RedoOutcome, datasets, is_waiting};
+use sea_orm::DbErr;
 use serde::{Deserialize, Serialize};
 
+use self::setup::SetupStep;
 use crate::debts::{self, EnteredDebt};
 use crate::documents::{self, orders, places, posting};
+use crate::rows::values;
 use crate::rules::document::orders::OrderRest;
 use crate::{Stock, StockError, StockTransaction, suppliers};
 
@@ -31,24 +37,53 @@ pub(crate) enum StockStep {
     },
     DebtEntered(EnteredDebt),
     DebtVoided(i64),
+    /// A store has handed in this document under its own id, and may send it again.
+    Taken {
+        store: String,
+        id: String,
+        document: i64,
+    },
+    Setup(SetupStep),
 }
 
 #[derive(Serialize, Deserialize)]
 struct NamedStep {
     who: String,
     step: StockStep,
+    origin: StepOrigin,
+}
+
+/// What a step that is redone keeps of its first run.
+#[derive(Clone, Copy, Default, Serialize, Deserialize)]
+pub(crate) struct StepOrigin {
+    /// The history of a document shows this time.
+    pub(crate) at_ms: Option<i64>,
+    /// A posted document has made the entry with this id in its supplier's account.
+    pub(crate) debt_entry: Option<i64>,
 }
 
 pub(crate) fn redo(who: &str, step: StockStep) -> Redo {
-    Redo::step(REDO, &NamedStep { who: who.to_owned(), step })
+    Redo::step(REDO, &NamedStep { who: who.to_owned(), step, origin: StepOrigin::default() })
 }
 
-pub(crate) fn redo_of_document(who: &str, document: &StockDocument) -> Option<Redo> {
+pub(crate) async fn redo_of_document(
+    change: &StockTransaction,
+    who: &str,
+    document: &StockDocument,
+) -> Result<Option<Redo>, DbErr> {
+    let who = who.to_owned();
+    let mut origin = StepOrigin { at_ms: Some(change.now.timestamp_millis()), debt_entry: None };
     if document.state == DocumentState::Reversed {
-        return Some(redo(who, StockStep::Reversed(document.id)));
+        return Ok(Some(Redo::step(REDO, &NamedStep { who, step: StockStep::Reversed(document.id), origin })));
     }
-    let stored = || redo(who, StockStep::Stored(Box::new(document.clone()))).compressed();
-    (document.lines.len() <= LINES_MAX).then(|| Redo { key: Some(document.id.to_string()), ..stored() })
+    if document.lines.len() > LINES_MAX {
+        return Ok(None);
+    }
+    if document.state == DocumentState::Posted {
+        origin.debt_entry = debts::of_document(&change.transaction, document.id).await?.map(|entry| entry.id);
+    }
+    let step = NamedStep { who, step: StockStep::Stored(Box::new(document.clone())), origin };
+    Ok(Some(Redo::of_record(REDO, &document.id.to_string(), &step).compressed()))
 }
 
 pub(crate) fn take_part(context: &NodeContext, stock: &Stock) {
@@ -56,7 +91,7 @@ pub(crate) fn take_part(context: &NodeContext, stock: &Stock) {
     context.restore_steps.redo(suppliers::LIST.name, async move |state| Ok(restored.redo_supplier(state).await?));
 
     let stock = Stock { lists_in_trail: false, ..stock.clone() };
-    context.restore_steps.redo(REDO, async move |NamedStep { who, step }| {
+    context.restore_steps.redo(REDO, async move |NamedStep { who, step, origin }| {
         let reader = &stock.database.reader;
         if is_waiting(reader, datasets::REDO).await? || is_waiting(reader, suppliers::LIST.name).await? {
             return Ok(RedoOutcome::NotYet);
@@ -66,11 +101,11 @@ pub(crate) fn take_part(context: &NodeContext, stock: &Stock) {
             StockStep::Stored(document) if document.state == DocumentState::Posted => Some(as_draft(document)),
             _ => None,
         };
-        if take(&stock, &who, step).await? {
+        if take(&stock, &who, origin, step).await? {
             return Ok(RedoOutcome::Done);
         }
         if let Some(draft) = draft {
-            take(&stock, &who, StockStep::Stored(Box::new(StockDocument { number: 0, ..draft }))).await?;
+            take(&stock, &who, origin, StockStep::Stored(Box::new(StockDocument { number: 0, ..draft }))).await?;
         }
         Ok(RedoOutcome::Lost)
     });
@@ -81,30 +116,43 @@ fn as_draft(posted: &StockDocument) -> StockDocument {
 }
 
 /// Returns false if the step is refused.
-async fn take(stock: &Stock, who: &str, step: StockStep) -> anyhow::Result<bool> {
-    let change = stock.begin().await?;
-    match Box::pin(apply(&change, who, step)).await {
-        Ok(()) => Ok(change.transaction.commit().await.map(|()| true)?),
+async fn take(stock: &Stock, who: &str, origin: StepOrigin, step: StockStep) -> anyhow::Result<bool> {
+    match Box::pin(apply(stock, who, origin, step)).await {
+        Ok(()) => Ok(true),
         Err(StockError::Database(error)) => Err(error.into()),
         Err(StockError::Invalid(_) | StockError::Unknown) => Ok(false),
     }
 }
 
 /// A step that has been taken already changes nothing.
-async fn apply(change: &StockTransaction, who: &str, step: StockStep) -> Result<(), StockError> {
+async fn apply(stock: &Stock, who: &str, origin: StepOrigin, step: StockStep) -> Result<(), StockError> {
+    let change = StockTransaction { origin, ..stock.begin().await? };
     match step {
-        StockStep::Stored(document) => store(change, who, *document).await,
-        StockStep::Reversed(id) => match documents::get(&change.transaction, id).await? {
-            document if document.state == DocumentState::Reversed => Ok(()),
-            document => posting::reverse(change, who, document).await,
-        },
+        StockStep::Stored(document) => store(&change, who, *document).await?,
+        StockStep::Reversed(id) => {
+            let document = documents::get(&change.transaction, id).await?;
+            if document.state != DocumentState::Reversed {
+                posting::reverse(&change, who, document).await?;
+            }
+        }
         StockStep::RestDecided { order, rest, delivery } => {
             let mut order = documents::get(&change.transaction, order).await?;
-            Ok(orders::note_rest(change, who, &mut order, rest, delivery).await?)
+            orders::note_rest(&change, who, &mut order, rest, delivery).await?;
         }
-        StockStep::DebtEntered(entered) => debts::enter_again(change, who, entered).await,
-        StockStep::DebtVoided(id) => debts::void_again(change, who, id).await,
+        StockStep::DebtEntered(entered) => debts::enter_again(&change, who, entered).await?,
+        StockStep::DebtVoided(id) => debts::void_again(&change, who, id).await?,
+        StockStep::Taken { store, id, document } => {
+            let insert =
+                "INSERT INTO stock_taken_delivery (store, id, document) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING";
+            db::sql(insert, values![store, id, document]).execute(&change.transaction).await?;
+        }
+        StockStep::Setup(step) => {
+            // Each of these has a transaction of its own.
+            change.transaction.rollback().await?;
+            return stock.redo_setup(step).await;
+        }
     }
+    Ok(change.transaction.commit().await?)
 }
 
 async fn store(change: &StockTransaction, who: &str, document: StockDocument) -> Result<(), StockError> {

@@ -192,7 +192,8 @@ impl Stock {
                 documents::store(&change, &mut document).await?;
                 let is_kept =
                     document.lines.len() <= ALWAYS_KEPT_LINES || document.version.is_multiple_of(SCANS_PER_COPY);
-                let redo = if is_kept { crate::recovery::redo_of_document(who, &document) } else { None };
+                let redo =
+                    if is_kept { crate::recovery::redo_of_document(&change, who, &document).await? } else { None };
                 documents::list_in_trail(&change, who, "saved", &document, redo).await?;
                 note_once(&change, document.id, who).await?;
             }

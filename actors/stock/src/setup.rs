@@ -18,6 +18,7 @@ use migrations::stock::{stock_recipe, stock_store, stock_terms};
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter, QuerySelect};
 use web::rights::StoreScope;
 
+use crate::recovery::setup::SetupStep;
 use crate::rows::{KEYS_MAX, from_json, in_keys, row, to_json, values};
 use crate::rules::recipe::{Recipe, Recipes};
 use crate::rules::supply::MarginRule;
@@ -261,7 +262,10 @@ impl Stock {
         let transaction = self.begin().await?.transaction;
         let pack = terms.pack.map(Quantity::thousandths);
         let least = terms.least.map(Quantity::thousandths);
-        bulk::write(&transaction, &TERMS, values![store, item, terms.supplier, pack, least]).await?;
+        bulk::write(&transaction, &TERMS, values![store, item, terms.supplier.clone(), pack, least]).await?;
+        let SupplyTerms { supplier, pack, least, .. } = terms;
+        let step = SetupStep::Terms { store: store.to_owned(), item: item.to_owned(), supplier, pack, least };
+        self.note_setup(&transaction, step).await?;
         Ok(transaction.commit().await?)
     }
 
@@ -272,8 +276,17 @@ impl Stock {
 
     /// Saves the recipes of several items, all or none.
     pub(crate) async fn put_recipes(&self, by_item: BTreeMap<String, Recipe>) -> Result<(), StockError> {
+        self.put_recipes_from(by_item, None).await
+    }
+
+    /// Without `from_ms` they hold from now on.
+    pub(crate) async fn put_recipes_from(
+        &self,
+        by_item: BTreeMap<String, Recipe>,
+        from_ms: Option<i64>,
+    ) -> Result<(), StockError> {
         let StockTransaction { transaction, now, .. } = self.begin().await?;
-        let from_ms = now.timestamp_millis();
+        let from_ms = from_ms.unwrap_or(now.timestamp_millis());
         let mut recipes = Recipes::default();
         add_recipes(&mut recipes, stock_recipe::Entity::find().fetch_all(&transaction).await?)?;
 
@@ -284,12 +297,16 @@ impl Stock {
         }
         recipes.put_all(by_item.iter().map(|(item, recipe)| (item.as_str(), recipe.clone())), from_ms)?;
         bulk::write(&transaction, &RECIPE, rows).await?;
+        self.note_setup(&transaction, SetupStep::Recipes { by_item, from_ms }).await?;
         Ok(transaction.commit().await?)
     }
 
     pub async fn put_margin_rules(&self, rules: Vec<MarginRule>, is_vat_on_top: bool) -> Result<(), StockError> {
         check_rules(&rules)?;
-        Ok(settings::write(&self.database.writer, MARGINS, to_json(&(rules, is_vat_on_top))).await?)
+        let transaction = self.database.begin().await?;
+        settings::write(&transaction, MARGINS, to_json(&(&rules, is_vat_on_top))).await?;
+        self.note_setup(&transaction, SetupStep::Margins { rules, is_vat_on_top }).await?;
+        Ok(transaction.commit().await?)
     }
 
     /// Adds a store without tills.
@@ -297,6 +314,7 @@ impl Stock {
         StoreId::new(code).map_err(|_| domain::validation_error!("warehouse", "bad-store", given = code))?;
         let transaction = self.begin().await?.transaction;
         ledger::add_store(&transaction, code).await?;
+        self.note_setup(&transaction, SetupStep::Warehouse(code.to_owned())).await?;
         Ok(transaction.commit().await?)
     }
 }

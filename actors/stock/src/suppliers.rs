@@ -181,14 +181,10 @@ impl StockTransaction {
 }
 
 impl Stock {
-    /// Returns its id. The log of changes names nobody.
+    /// Returns its id.
     pub async fn put_supplier(&self, supplier: Supplier) -> Result<String, StockError> {
-        self.put_supplier_as("", supplier).await
-    }
-
-    pub(crate) async fn put_supplier_as(&self, who: &str, supplier: Supplier) -> Result<String, StockError> {
         let change = self.begin().await?;
-        let id = change.put_supplier(who, supplier).await?;
+        let id = change.put_supplier(&self.author, supplier).await?;
         change.transaction.commit().await?;
         Ok(id.to_string())
     }

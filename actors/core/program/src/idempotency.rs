@@ -1,5 +1,7 @@
 //! Stores the keys of [`web::idempotency`]: with their answers, or within the change that a request makes.
 
+use db::trail::{self, Redo, TrailAction};
+use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
 use db::database::Database;
@@ -15,9 +17,14 @@ use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter,
 use web::http_error::HttpError;
 use web::idempotency::{AnswerStore, KeptAnswer, KeyState, KeyedRequest};
 
+use crate::feature::NodeContext;
+use crate::recovery::RedoOutcome;
+
+const REDO: &str = "request_key";
 const PURPOSE: &[&str] = &["kept answer"];
 
 /// Does `work` within `transaction`, unless a request with this key has done it. Returns the id that the work gave.
+/// A restore must redo the work, because it brings the key back.
 /// A key that came with another request is refused. Unless the transaction is committed, the key stays free.
 pub async fn once<E: From<DbErr> + From<ValidationError>>(
     transaction: &DatabaseTransaction,
@@ -32,7 +39,37 @@ pub async fn once<E: From<DbErr> + From<ValidationError>>(
     }
     let subject = work.await?;
     set(transaction, request, Column::Subject, subject.into()).await?;
+    let expires_ms = clock.now_ms() + request.kept_for.num_milliseconds();
+    let used =
+        UsedKey { id: row_id(request), fingerprint: request.fingerprint.simple().to_string(), expires_ms, subject };
+    trail::write(transaction, &TrailAction::unlisted(Redo::step(REDO, &used))).await?;
     Ok(subject)
+}
+
+/// The trail keeps this, because a restore brings back what the key's request has made.
+#[derive(Serialize, Deserialize)]
+struct UsedKey {
+    id: String,
+    fingerprint: String,
+    expires_ms: i64,
+    subject: i64,
+}
+
+pub(crate) fn take_part_in_restores(context: &NodeContext) {
+    let writer = context.database.writer.clone();
+    let clock = context.clock.clone();
+    context.restore_steps.redo(REDO, async move |used: UsedKey| {
+        let row = ActiveModel {
+            id: Set(used.id),
+            fingerprint: Set(used.fingerprint),
+            claimed_ms: Set(clock.now_ms()),
+            expires_ms: Set(used.expires_ms),
+            subject: Set(Some(used.subject)),
+            answer: Set(None),
+        };
+        Entity::insert(row).on_conflict(db::keep_existing()).execute(&writer).await?;
+        Ok(RedoOutcome::Done)
+    });
 }
 
 fn row_id(request: &KeyedRequest) -> String {

@@ -58,6 +58,14 @@ for (const link of all("a[href='#main-form']", HTMLAnchorElement)) {
   });
 }
 
+// A side sheet takes the focus, and Escape closes it.
+for (const sheet of all(".side-sheet", HTMLElement)) {
+  const [first] = all(".side-sheet :is(input:not([type=hidden]), select, textarea)", HTMLElement);
+  const [close] = all(".side-sheet > .card-head > a", HTMLElement);
+  if (!sheet.querySelector("[autofocus]")) first?.focus({ preventScroll: true });
+  sheet.addEventListener("keydown", (event) => event.key === "Escape" && !event.defaultPrevented && close.click());
+}
+
 // A dialog that the server sends open becomes modal, so that it holds the focus and closes on Escape.
 for (const dialog of all("dialog[open]", HTMLDialogElement)) {
   dialog.close();

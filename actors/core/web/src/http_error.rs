@@ -171,10 +171,14 @@ impl HttpError {
     }
 
     /// Joins the refusals of several fields, so that a form shows them all at once.
-    pub(crate) fn of_fields(refusals: Vec<HttpError>) -> HttpError {
+    pub fn of_fields(refusals: Vec<HttpError>) -> HttpError {
         let text = Vec::from_iter(refusals.iter().map(HttpError::text)).join("\n");
         let fields = refusals.into_iter().flat_map(|refusal| refusal.fields).collect();
         HttpError { fields, ..HttpError::against_rules(text) }
+    }
+
+    pub fn is_at_field(&self, name: &str) -> bool {
+        self.fields.iter().any(|field| field.name == name)
     }
 
     pub fn too_large(text: impl Into<String>) -> HttpError {

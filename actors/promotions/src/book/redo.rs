@@ -6,7 +6,9 @@ use program::recovery::RedoOutcome;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::{BookError, BookRecord, HistoryEntry, PromotionBook, PublishState, read, write_row};
+use super::{
+    BookEntry, BookError, BookRecord, HistoryEntry, PromotionBook, PublishState, RecordEnding, read, write_row,
+};
 
 /// The name is from the time when only endings were redone. One kind keeps all steps in their order.
 pub(crate) const REDO: &str = "promotion_ending";
@@ -21,6 +23,9 @@ pub(crate) struct BookStep {
     stored: Option<StoredStep>,
     /// It is `None` if the record ends at once.
     until: Option<NaiveDateTime>,
+    /// A record that ends at once has ended then. Steps of earlier releases lack it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    stopped_at: Option<NaiveDateTime>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -32,12 +37,25 @@ struct StoredStep {
 }
 
 fn step_of<R: BookRecord>(who: &str, record: &R) -> BookStep {
-    BookStep { kind: R::KIND.to_owned(), id: record.id(), who: who.to_owned(), stored: None, until: None }
+    BookStep {
+        kind: R::KIND.to_owned(),
+        id: record.id(),
+        who: who.to_owned(),
+        stored: None,
+        until: None,
+        stopped_at: None,
+    }
 }
 
 pub(super) fn of_ending<R: BookRecord>(who: &str, record: &R, state: PublishState) -> Redo {
-    let until = record.period().until.filter(|_| state != PublishState::Stopped);
-    Redo::step(REDO, &BookStep { until, ..step_of(who, record) })
+    let end = record.period().until;
+    let step = step_of(who, record);
+    let step = if state == PublishState::Stopped {
+        BookStep { stopped_at: end, ..step }
+    } else {
+        BookStep { until: end, ..step }
+    };
+    Redo::step(REDO, &step)
 }
 
 pub(super) fn of_storing<R: BookRecord>(who: &str, record: &R, state: PublishState, at: NaiveDateTime) -> Redo {
@@ -47,18 +65,36 @@ pub(super) fn of_storing<R: BookRecord>(who: &str, record: &R, state: PublishSta
 
 impl PromotionBook {
     pub(crate) async fn redo<R: BookRecord>(&self, step: BookStep) -> anyhow::Result<RedoOutcome> {
-        let is_ending = step.stored.is_none();
         let done = match step.stored {
             Some(stored) => self.store_again::<R>(&step.who, stored).await,
-            None => self.end::<R>(&step.who, step.id, step.until).await,
+            None => self.end_again::<R>(&step).await,
         };
         match done {
             Ok(()) => Ok(RedoOutcome::Done),
-            // A refused ending finds the record ending no later than that already.
-            Err(BookError::Invalid(_)) => Ok(RedoOutcome::done_if(is_ending)),
-            Err(BookError::Unknown) => Ok(RedoOutcome::Lost),
+            Err(BookError::Invalid(_) | BookError::Unknown) => Ok(RedoOutcome::Lost),
             Err(BookError::Database(error)) => Err(error.into()),
         }
+    }
+
+    async fn end_again<R: BookRecord>(&self, step: &BookStep) -> Result<(), BookError> {
+        let transaction = self.begin().await?;
+        let BookEntry { mut record, state } = read::<R>(&transaction, step.id).await?.ok_or(BookError::Unknown)?;
+        if state != PublishState::Published {
+            return Ok(());
+        }
+        let before = json!(record);
+        let end = step.until.or(step.stopped_at).unwrap_or(self.now());
+        record.set_until(record.period().until.map_or(end, |old_end| old_end.min(end)));
+        let is_at_once = step.until.is_none();
+        let ending = if is_at_once { RecordEnding::AtOnce } else { RecordEnding::Scheduled };
+        record.end(&transaction, ending, self.clock.trusted()).await?;
+
+        let after = json!(record);
+        write_row(&transaction, &record, &after, if is_at_once { PublishState::Stopped } else { state }).await?;
+        let id = i64::from(step.id);
+        let entry = HistoryEntry { kind: R::KIND, id, who: &step.who, action: "ended", before: &before, after: &after };
+        self.add_history(&transaction, entry).await?;
+        self.commit(transaction).await
     }
 
     async fn store_again<R: BookRecord>(&self, who: &str, stored: StoredStep) -> Result<(), BookError> {

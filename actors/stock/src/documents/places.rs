@@ -7,10 +7,12 @@ use domain::stock::document::{StockDocument, StockDocumentKind};
 use domain::text::name_form;
 use domain::validation_error;
 use sea_orm::{DbErr, FromQueryResult};
+use serde::{Deserialize, Serialize};
 use web::texts::{Language, Localizer};
 
 use super::{body, booking, queries, store};
 use crate::ledger::{self, PostingCause};
+use crate::recovery::setup::SetupStep;
 use crate::rows::{to_json, values};
 use crate::rules::StockMovement;
 use crate::rules::document::places::StorePlaces;
@@ -19,10 +21,12 @@ use crate::{Stock, StockError, StockTransaction, settings};
 /// This setting is true once the places that documents name are on the lists.
 const IS_LISTED: &str = "places-listed";
 
-pub(crate) enum PlaceChange<'a> {
-    Add { name: &'a str },
-    Rename { place: &'a str, name: &'a str },
-    Remove { place: &'a str },
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum PlaceChange {
+    Add { name: String },
+    Rename { place: String, name: String },
+    Remove { place: String },
 }
 
 fn key_of(store: &str) -> String {
@@ -147,8 +151,8 @@ impl Stock {
     }
 
     /// A new name reaches all documents of the place. A place that has stock cannot be removed.
-    pub(crate) async fn change_places(&self, store: &str, wanted: PlaceChange<'_>) -> Result<(), StockError> {
-        if let PlaceChange::Add { name } | PlaceChange::Rename { name, .. } = wanted
+    pub(crate) async fn change_places(&self, store: &str, wanted: PlaceChange) -> Result<(), StockError> {
+        if let PlaceChange::Add { name } | PlaceChange::Rename { name, .. } = &wanted
             && !name.is_empty()
             && is_sales_floor(name)
         {
@@ -157,7 +161,7 @@ impl Stock {
 
         let change = self.begin().await?;
         let mut places = of_store(&change.transaction, store).await?;
-        match wanted {
+        match &wanted {
             PlaceChange::Add { name } => places.add(name)?,
             PlaceChange::Rename { place, name } => places.rename(place, name)?,
             PlaceChange::Remove { place } => {
@@ -168,6 +172,7 @@ impl Stock {
             }
         }
         Box::pin(respell(&change, store, places)).await?;
+        self.note_setup(&change.transaction, SetupStep::Places { store: store.to_owned(), change: wanted }).await?;
         Ok(change.transaction.commit().await?)
     }
 }

@@ -56,8 +56,8 @@ pub(crate) async fn post(
     document.state = DocumentState::Posted;
     store(change, &mut document).await?;
     note(change, document.id, who, "posted", String::new()).await?;
-    note_in_trail(change, who, "posted", &document).await?;
     debts::note_document(change, who, &document).await?;
+    note_in_trail(change, who, "posted", &document).await?;
 
     if document.kind != StockDocumentKind::Order {
         start_keeping_stock(change, &document).await?;

@@ -142,15 +142,11 @@ impl StockContext {
         self.mistake.borrow().clone()
     }
 
-    /// Notes an accepted form in the trail. Documents do without this, because they write the trail themselves.
-    pub(super) fn note_in_trail(&self, form: FormData) {
+    /// Lists an accepted form as lost after a restore.
+    pub(super) fn note_and_redirect(&self, form: FormData, next: &str) -> HttpResponse {
         let form = self.view.pairs.iter().cloned().chain(form).collect();
         let accepted = AcceptedRequest { who: self.principal.name.clone(), path: self.path.to_owned(), form };
         self.page.trail.note(action_of(crate::RECOVERY.area, &accepted));
-    }
-
-    pub(super) fn note_and_redirect(&self, form: FormData, next: &str) -> HttpResponse {
-        self.note_in_trail(form);
         redirect(next)
     }
 
@@ -161,6 +157,11 @@ impl StockContext {
 
     pub(super) fn stock(&self) -> &Stock {
         &self.page.stock
+    }
+
+    /// Changes of the set-up go through this handle, so that they have the visitor's name.
+    pub(super) fn visitors_stock(&self) -> Stock {
+        self.page.stock.acting_for(&self.principal.name)
     }
 
     pub(super) fn db(&self) -> &DatabaseConnection {

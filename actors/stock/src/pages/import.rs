@@ -169,8 +169,7 @@ pub(super) async fn submit_recipes(
 ) -> PageResult {
     let context = &StockContext::new(page.erase_right(), RECIPES, view);
     match context.stock().recipe_import(&context.principal.name).submit(&form).await {
-        Ok(report) if report.is_waiting || report.phase == FilePhase::None => Ok(redirect(RECIPES)),
-        Ok(report) => Ok(context.note_and_redirect(vec![("file".to_owned(), report.name)], RECIPES)),
+        Ok(_) => Ok(redirect(RECIPES)),
         Err(error) => draw_recipes(context, Flash::refused(refusal(context, error), Vec::new())).await,
     }
 }

@@ -13,6 +13,7 @@ use web::body::FormBody;
 use web::forms::lenient::{Lenient, filled_rows};
 use web::forms::{FieldKind, Form, button, choice};
 use web::page::Page;
+use web::page_layout::redirect;
 use web::page_layout::{ROWS_SHOWN, Section};
 use web::report::{ReportBuilder, ReportTable};
 
@@ -357,7 +358,7 @@ pub(super) async fn act(
 ) -> PageResult {
     let context = &StockContext::new(page.erase_right(), ITEM, view);
     match save(context, &query, &form).await {
-        Ok(next) => Ok(context.note_and_redirect(form.pairs, &next)),
+        Ok(next) => Ok(redirect(&next)),
         Err(error) => {
             context.refuse_form(error, form.pairs)?;
             draw(context, &query).await
@@ -378,7 +379,7 @@ async fn save(context: &StockContext, query: &StockItemQuery, form: &StockItemFo
     }
 
     let unit = unit_of(context.db(), item).await?;
-    let stock = context.stock();
+    let stock = context.visitors_stock();
     match form.action {
         ItemAction::Terms => stock.put_terms(store, item, read_terms(context, form, unit).await?).await?,
         ItemAction::Offer | ItemAction::RemoveOffer if form.supplier.is_empty() => {

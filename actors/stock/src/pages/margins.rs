@@ -25,6 +25,7 @@ use web::forms::picker::GROUP_OPTIONS;
 use web::forms::{FieldKind, Form, button, choice};
 use web::page::Page;
 use web::page_layout::Section;
+use web::page_layout::redirect;
 use web::report::{ReportBuilder, ReportTable, percent};
 use web::rights::ChangeCatalogue;
 
@@ -216,7 +217,7 @@ pub(super) async fn act(
         MarginsAction::Draft => draft_prices(context, &query).await,
     };
     match outcome {
-        Ok(next) => Ok(context.note_and_redirect(form.pairs, &next)),
+        Ok(next) => Ok(redirect(&next)),
         Err(error) => {
             context.refuse_form(error.into(), form.pairs)?;
             draw(context, &query).await
@@ -240,7 +241,7 @@ async fn save_rules(context: &StockContext, form: &MarginsForm) -> Result<String
     for (number, row) in (1..).zip(&form.rules) {
         rules.push(read_rule(context, number, row)?);
     }
-    context.stock().put_margin_rules(rules, form.vat_on_top).await?;
+    context.visitors_stock().put_margin_rules(rules, form.vat_on_top).await?;
     Ok(context.address_with("done", "saved"))
 }
 

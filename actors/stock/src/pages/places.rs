@@ -8,6 +8,7 @@ use web::forms::lenient::Lenient;
 use web::forms::{Choice, FieldKind, Form, button, choice};
 use web::page::Page;
 use web::page_layout::Section;
+use web::page_layout::redirect;
 use web::report::ReportBuilder;
 
 use super::context::{StockContext, ViewQuery};
@@ -115,7 +116,7 @@ pub(super) async fn act(
 ) -> PageResult {
     let context = &StockContext::new(page.erase_right(), PLACES, view);
     match apply(context, &query, &form).await {
-        Ok(next) => Ok(context.note_and_redirect(form.pairs, &next)),
+        Ok(next) => Ok(redirect(&next)),
         Err(error) => {
             context.refuse_form(error.into(), form.pairs)?;
             draw(context, &query).await
@@ -128,11 +129,11 @@ async fn apply(context: &StockContext, query: &StorePlaceQuery, form: &StorePlac
     let stores = context.stores().await?;
     let store = Some(context.store(&stores)?).filter(|store| !store.is_empty()).ok_or(StockError::Unknown)?;
     let change = match form.action {
-        PlaceAction::Add => PlaceChange::Add { name: &form.name },
-        PlaceAction::Rename => PlaceChange::Rename { place: &query.place, name: &form.name },
-        PlaceAction::Remove => PlaceChange::Remove { place: &query.place },
+        PlaceAction::Add => PlaceChange::Add { name: form.name.clone() },
+        PlaceAction::Rename => PlaceChange::Rename { place: query.place.clone(), name: form.name.clone() },
+        PlaceAction::Remove => PlaceChange::Remove { place: query.place.clone() },
         PlaceAction::Unknown => return Err(StockError::Unknown),
     };
-    context.stock().change_places(store, change).await?;
+    context.visitors_stock().change_places(store, change).await?;
     Ok(with_query(PLACES, [("store", store), ("done", "saved")]))
 }

@@ -149,8 +149,7 @@ pub(super) async fn act(
 ) -> PageResult {
     let context = &StockContext::new(page.erase_right(), SUPPLIERS, view);
     match save(context, &query, &form).await {
-        Ok(next) if form.action == SupplierAction::Supplier => Ok(redirect(&next)),
-        Ok(next) => Ok(context.note_and_redirect(form.pairs, &next)),
+        Ok(next) => Ok(redirect(&next)),
         Err(error) => {
             context.refuse_form(error.into(), form.pairs)?;
             draw(context, &query).await
@@ -161,7 +160,7 @@ pub(super) async fn act(
 /// Returns the address to go on to.
 async fn save(context: &StockContext, query: &SupplierQuery, form: &SupplierForm) -> Result<String, StockError> {
     if form.action == SupplierAction::Warehouse {
-        context.stock().add_warehouse(&form.warehouse).await?;
+        context.visitors_stock().add_warehouse(&form.warehouse).await?;
     } else {
         let days =
             |name, text| cell::optional(name, text, |text| cell::whole(text, u32::MAX)).map(Option::unwrap_or_default);
@@ -176,7 +175,7 @@ async fn save(context: &StockContext, query: &SupplierQuery, form: &SupplierForm
             lead_days: days("lead_days", &form.lead_days)?,
             interval_days: days("interval_days", &form.interval_days)?,
         };
-        context.stock().put_supplier_as(&context.principal.name, supplier).await?;
+        context.visitors_stock().put_supplier(supplier).await?;
     }
     Ok(with_query(SUPPLIERS, [("done", "saved")]))
 }

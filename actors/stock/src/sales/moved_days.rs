@@ -61,5 +61,6 @@ async fn change_within(outer: &DatabaseTransaction, store: &str) -> Result<Stock
         balance_cache: Arc::default(),
         events: EventPublisher::default(),
         lists_in_trail: false,
+        origin: Default::default(),
     })
 }

@@ -1,5 +1,6 @@
 //! The head office's side: it tells tills and stores their stock, and takes the deliveries that have waited.
 
+use db::trail::{self, TrailAction};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -24,6 +25,7 @@ use super::wire::{
 };
 use crate::ledger::revisions;
 use crate::ports::Reservations;
+use crate::recovery::{self, StockStep};
 use crate::reports::CostMethod;
 use crate::rows::values;
 use crate::{Stock, StockError, StockTransaction, balances, reservations, scans, suppliers};
@@ -226,6 +228,10 @@ impl Stock {
         let document = make_document(&change).await?;
         let insert = "INSERT INTO stock_taken_delivery (store, id, document) VALUES ($1, $2, $3)";
         db::sql(insert, values![store.as_str(), id, document]).execute(&change.transaction).await?;
+        if change.lists_in_trail {
+            let taken = StockStep::Taken { store: store.to_string(), id: id.to_owned(), document };
+            trail::write(&change.transaction, &TrailAction::unlisted(recovery::redo("", taken))).await?;
+        }
         Ok(change.transaction.commit().await?)
     }
 }

@@ -108,7 +108,9 @@ impl RecordList {
             // Only what `describe` hides has changed.
             return trail::write(transaction, &TrailAction::unlisted(redo)).await.map(drop);
         }
-        changes::write(transaction, author.who, author.at_ms, [logged.redone_by(redo)]).await
+        let comes_back = !self.gives_access || !before.is_null();
+        logged.redo = comes_back.then_some(redo);
+        changes::write(transaction, author.who, author.at_ms, [logged]).await
     }
 
     /// The log says only that a field has changed if its name ends in `_hash`.

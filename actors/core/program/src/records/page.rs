@@ -121,7 +121,7 @@ async fn carry_out<R: Record>(
             if let Some(stale) = edit_form(page, &stored).stale(&page.l10n, &form.pairs) {
                 return Err(Box::new(stale));
             }
-            let record = read(page, Some(&stored), &form.pairs).map_err(refused)?;
+            let record = read(page, Some(&stored), &form.pairs).await.map_err(refused)?;
             page.save(author, &StoredRecord { record, ..stored }).await.map(|()| sheet_after("saved"))
         }
     };
@@ -130,12 +130,39 @@ async fn carry_out<R: Record>(
 
 /// Returns the new record's id.
 async fn add<R: Record>(page: &RecordsPage<R>, sent: &FormData) -> Result<String, HttpError> {
-    let stored = StoredRecord::new(read(page, None, sent)?);
+    let stored = StoredRecord::new(read(page, None, sent).await?);
     page.save(author(page), &stored).await.map_err(refusal(page))?;
     Ok(stored.id)
 }
 
-fn read<R: Record>(page: &RecordsPage<R>, before: Option<&StoredRecord<R>>, sent: &FormData) -> Result<R, HttpError> {
+/// If some fields cannot be read, the refusal also says what is wrong with the others.
+async fn read<R: Record>(
+    page: &RecordsPage<R>,
+    before: Option<&StoredRecord<R>>,
+    sent: &FormData,
+) -> Result<R, HttpError> {
+    let unreadable = match parse(page, before, sent) {
+        Ok(record) => return Ok(record),
+        Err(refusal) => refusal,
+    };
+    // A zero can stand in for a text, a number or an amount.
+    let stand_in = |(name, text): &(String, String)| {
+        (name.clone(), if unreadable.is_at_field(name) { "0".to_owned() } else { text.clone() })
+    };
+    let Ok(record) = parse(page, before, &sent.iter().map(stand_in).collect()) else { return Err(unreadable) };
+    let stored = match before {
+        Some(before) => StoredRecord { record, ..before.clone() },
+        None => StoredRecord::new(record),
+    };
+    let mut others = page.errors_of(&stored).await.map_err(HttpError::internal)?;
+    others.retain(|invalid| !unreadable.is_at_field(&invalid.field));
+    if others.is_empty() {
+        return Err(unreadable);
+    }
+    Err(HttpError::of_fields(vec![unreadable, forms::refuse_invalid(&page.l10n, &R::fields(page), &others)]))
+}
+
+fn parse<R: Record>(page: &RecordsPage<R>, before: Option<&StoredRecord<R>>, sent: &FormData) -> Result<R, HttpError> {
     let fields = if before.is_some() { edit_fields(page) } else { R::fields(page) };
     let mut values = forms::read(&page.l10n, &fields, sent)?;
     values.retain(|_, value| !value.is_null());

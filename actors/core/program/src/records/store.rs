@@ -68,7 +68,8 @@ impl RecordStore {
         Ok(OpenList { store: self, transaction, records })
     }
 
-    async fn redo(&self, state: RecordState) -> Result<RedoOutcome, DbErr> {
+    /// [`RecordStore::of`] registers this. A list that must do more registers a step of its own afterwards.
+    pub async fn redo(&self, state: RecordState) -> Result<RedoOutcome, DbErr> {
         let mut list = self.open().await?;
         let is_new = !state.stored.is_null() && !list.records.contains_key(&state.id);
         if is_new && self.list.gives_access {

@@ -171,6 +171,12 @@ impl<R: Record> Records<R> {
         Ok(uses)
     }
 
+    /// Returns what [`Records::save`] would refuse.
+    pub(super) async fn errors_of(&self, stored: &StoredRecord<R>) -> Result<Vec<ValidationError>, DbErr> {
+        let all = self.store.read(&self.store.database().reader).await?;
+        Ok([check_place(&all, &stored.id, &stored.to_json(), R::IN_USE_MAX), stored.record.check()].concat())
+    }
+
     /// Adds the record, or replaces the one with its id.
     pub(super) async fn save(&self, author: Author<'_>, stored: &StoredRecord<R>) -> Result<(), ListChangeError> {
         self.write(author, stored, stored.record.check()).await

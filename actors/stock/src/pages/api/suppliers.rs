@@ -149,7 +149,7 @@ pub(super) async fn replace(
 ) -> PageResult<JsonResponse<Supplier>> {
     let context = &StockContext::new(page.erase_right(), SUPPLIERS, view);
     let supplier = Supplier { id: suppliers::get(context.db(), &id).await?.id, ..parse_json(body)? };
-    context.stock().put_supplier_as(&context.principal.name, supplier.clone()).await?;
+    context.visitors_stock().put_supplier(supplier.clone()).await?;
     Ok(json_response(&supplier))
 }
 
@@ -174,8 +174,7 @@ pub(super) async fn put_offers(
 ) -> PageResult<JsonResponse<EmptyObject>> {
     let context = &StockContext::new(page.erase_right(), SUPPLIERS, view);
     let supplier = suppliers::get(context.db(), &id).await?;
-    context.stock().put_offers(&supplier.id, parse_json(body)?).await?;
-    context.note_in_trail(vec![("name".to_owned(), supplier.name)]);
+    context.visitors_stock().put_offers(&supplier.id, parse_json(body)?).await?;
     Ok(json_response(&EmptyObject {}))
 }
 

@@ -1,0 +1,73 @@
+//! The set-up of stock in the trail. It is redone in one order with the documents, which depend on it.
+
+use std::collections::BTreeMap;
+
+use db::Executor;
+use db::trail::{self, TrailAction};
+use domain::quantity::Quantity;
+use sea_orm::DbErr;
+use serde::{Deserialize, Serialize};
+
+use super::StockStep;
+use crate::documents::places::PlaceChange;
+use crate::offers::OfferTerms;
+use crate::rules::recipe::Recipe;
+use crate::rules::supply::MarginRule;
+use crate::setup::SupplyTerms;
+use crate::{Stock, StockError};
+
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum SetupStep {
+    Terms { store: String, item: String, supplier: Option<String>, pack: Option<Quantity>, least: Option<Quantity> },
+    Recipes { by_item: BTreeMap<String, Recipe>, from_ms: i64 },
+    Margins { rules: Vec<MarginRule>, is_vat_on_top: bool },
+    Warehouse(String),
+    Offers { supplier: String, offers: Vec<OfferTerms> },
+    OfferRemoved { supplier: String, item: String },
+    Places { store: String, change: PlaceChange },
+}
+
+impl SetupStep {
+    fn subject(&self) -> String {
+        let listed = |items: Vec<&str>| items.join(", ");
+        match self {
+            SetupStep::Terms { item, .. } => format!("Terms of {item}"),
+            SetupStep::Recipes { by_item, .. } => {
+                format!("Recipe of {}", listed(by_item.keys().map(String::as_str).collect()))
+            }
+            SetupStep::Margins { .. } => "Margin rules".to_owned(),
+            SetupStep::Warehouse(code) => format!("Warehouse {code}"),
+            SetupStep::Offers { offers, .. } => {
+                format!("Offer for {}", listed(offers.iter().map(|offer| offer.item.as_str()).collect()))
+            }
+            SetupStep::OfferRemoved { item, .. } => format!("Offer for {item}"),
+            SetupStep::Places { store, .. } => format!("Places of {store}"),
+        }
+    }
+}
+
+impl Stock {
+    /// Call it in the transaction of the step.
+    pub(crate) async fn note_setup(&self, db: &dyn Executor, step: SetupStep) -> Result<(), DbErr> {
+        if !self.lists_in_trail {
+            return Ok(());
+        }
+        let action = TrailAction::new(crate::RECOVERY.area, "saved", &step.subject()).by(&self.author);
+        trail::write(db, &action.redone_by(super::redo(&self.author, StockStep::Setup(step)))).await.map(drop)
+    }
+
+    pub(super) async fn redo_setup(&self, step: SetupStep) -> Result<(), StockError> {
+        match step {
+            SetupStep::Terms { store, item, supplier, pack, least } => {
+                self.put_terms(&store, &item, SupplyTerms { supplier, price: None, pack, least }).await
+            }
+            SetupStep::Recipes { by_item, from_ms } => self.put_recipes_from(by_item, Some(from_ms)).await,
+            SetupStep::Margins { rules, is_vat_on_top } => self.put_margin_rules(rules, is_vat_on_top).await,
+            SetupStep::Warehouse(code) => self.add_warehouse(&code).await,
+            SetupStep::Offers { supplier, offers } => self.put_offers(&supplier, offers).await,
+            SetupStep::OfferRemoved { supplier, item } => Ok(self.remove_offer(&supplier, &item).await?),
+            SetupStep::Places { store, change } => self.change_places(&store, change).await,
+        }
+    }
+}
