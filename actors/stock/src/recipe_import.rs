@@ -22,6 +22,7 @@ const ROWS_MAX: usize = 20_000;
 
 pub(crate) struct RecipeImporter<'a> {
     stock: &'a Stock,
+    who: &'a str,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -44,7 +45,7 @@ impl Stock {
     pub(crate) fn recipe_import<'a>(&'a self, who: &'a str) -> ImportFlow<'a, RecipeImporter<'a>> {
         ImportFlow {
             database: &self.database,
-            importer: RecipeImporter { stock: self },
+            importer: RecipeImporter { stock: self, who },
             who,
             now_ms: self.clock.now_ms(),
         }
@@ -183,7 +184,10 @@ impl Importer for RecipeImporter<'_> {
     }
 
     async fn apply(&self, changes: Vec<RecipeChange>, report: &mut ImportReport) -> Result<Vec<u8>, FlowError> {
-        self.stock.put_recipes(changes.iter().map(|it| (it.item.clone(), it.after.clone())).collect()).await?;
+        self.stock
+            .acting_for(self.who)
+            .put_recipes(changes.iter().map(|it| (it.item.clone(), it.after.clone())).collect())
+            .await?;
         report.changed = changes.len() as u64;
         Ok(to_json(&changes).into_bytes())
     }
@@ -198,6 +202,6 @@ impl Importer for RecipeImporter<'_> {
         let restored: BTreeMap<String, Recipe> =
             unedited.map(|it| (it.item.clone(), it.before.clone().unwrap_or_else(|| no_recipe.clone()))).collect();
         report.changed = restored.len() as u64;
-        Ok(self.stock.put_recipes(restored).await?)
+        Ok(self.stock.acting_for(self.who).put_recipes(restored).await?)
     }
 }

@@ -164,7 +164,8 @@ impl TrailAction {
     fn fitted(&self) -> Vec<TrailAction> {
         let mut action = self.clone();
         let mut parts = Vec::new();
-        action.redo = action.redo.map(Redo::compressed).filter(|redo| redo.state.get().len() <= PARTS_MAX * PART_BYTES);
+        let shortened = |redo: Redo| if redo.state.get().len() > PART_BYTES { redo.compressed() } else { redo };
+        action.redo = action.redo.map(shortened).filter(|redo| redo.state.get().len() <= PARTS_MAX * PART_BYTES);
         if let Some(redo) = action.redo.as_mut().filter(|redo| redo.state.get().len() > PART_BYTES) {
             for (index, text) in redo.state.get().as_bytes().chunks(PART_BYTES).enumerate() {
                 let details = String::from_utf8_lossy(text).into_owned();

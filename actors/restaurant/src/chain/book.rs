@@ -130,7 +130,7 @@ impl MenuBook {
         if key.len() + body.len() > ROW_BYTES_MAX {
             return Err(validation_error!("", "bad-menu-size").into());
         }
-        let redo = program::recovery::datasets::redo(MENUS, &key, Some(&body)).compressed();
+        let redo = program::recovery::datasets::redo(MENUS, &key, Some(&body));
         let version = datasets::put(transaction, MENUS, vec![(key, body)]).await?;
         self.events.publish(transaction, &[MenuChanged { store, version }]).await?;
         log::name_dishes(transaction, &mut changes).await?;

@@ -12,6 +12,8 @@ use crate::feature::NodeContext;
 
 /// It sorts before the kinds of features, so that versions have jumped before they publish anything.
 pub const REDO: &str = "dataset_row";
+/// A longer row, such as a picture or a menu, is compressed.
+const PLAIN_BYTES_MAX: usize = 4_096;
 
 /// The bodies of a row around a write. One is `None` if the row did not exist then.
 #[derive(Clone, Copy)]
@@ -49,9 +51,11 @@ fn digest(body: &[u8]) -> u64 {
 
 /// Makes a restore put this row back as it is now.
 pub fn redo(dataset: &str, key: &str, body: Option<&[u8]>) -> Redo {
+    let is_long = body.is_some_and(|body| body.len() > PLAIN_BYTES_MAX);
     let body = body.map(<[u8]>::to_vec);
     let state = RowsState { dataset: dataset.to_owned(), key: key.to_owned(), body, rows: Vec::new() };
-    Redo::of_record(REDO, &format!("{dataset} {key}"), &state)
+    let redo = Redo::of_record(REDO, &format!("{dataset} {key}"), &state);
+    if is_long { redo.compressed() } else { redo }
 }
 
 /// Does the same for many rows in one action. It leaves a row alone that is no longer what the batch has replaced,
