@@ -329,6 +329,7 @@ fn a_repeated_request_or_a_restored_node_neither_repeats_an_order_nor_brings_bac
         circuit.shows(VENUE, "\"count\":1").await;
         let data = circuit.house.folder.path().to_owned();
         let restore_office = back_up(&data.join("hq.sqlite"), "node_setting", "name LIKE 'programme/%'");
+        let restore_keys = back_up(&data.join("hq.sqlite"), "request_key", "true");
         let restore_venue = back_up(&store_folder(&data, &circuit.house.store).join(tickets::FILE), "record", "true");
 
         let first = circuit.booker.json(PROGRAMME).await;
@@ -345,6 +346,7 @@ fn a_repeated_request_or_a_restored_node_neither_repeats_an_order_nor_brings_bac
 
         circuit.house.pass(5).await;
         restore_office();
+        restore_keys();
         circuit.restart_office().await;
         circuit.shows("/inbox", "newer programme than the restored").await;
         circuit.keyed(Method::POST, ORDERS, "move", &later).await;

@@ -92,6 +92,7 @@ fn a_second_till_follows_a_shop_that_was_restored_as_a_whole() {
         drop(shop);
         store_node(folder.path(), &["restore", backup]);
         let _shop = run_with_ports(folder.path(), port, tills_port);
+        until("the shop listens", async || std::net::TcpStream::connect(("127.0.0.1", port)).ok()).await;
         let owner = sign_in(&at).await;
         assert_eq!(owner.json("/api/v1/business").await["name"], "Mill Grocer");
         owner.post("/settings/business", &[vec![("name", "Quay Grocer")], london].concat()).await.expect("saved");
