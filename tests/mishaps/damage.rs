@@ -29,6 +29,7 @@ fn a_damaged_till_gets_the_receipts_of_a_whole_server_before_a_restore() {
         shop.sell(1).await;
         shop.command(&["backup", "copy"]).unwrap();
         offer_gift_card(&mut shop, &balance).await;
+        shop.terminal().shows(" CLOSED").await;
         shows(&shop.owner().await, SALES, "\"2.00\"").await;
         shows(&shop.owner().await, &balance, "\"49.00\"").await;
 
