@@ -9,7 +9,7 @@ use sea_orm_migration::MigratorTrait;
 async fn keys_of_stock_and_searched_names_outlive_the_upgrade() {
     let folder = tempfile::tempdir().unwrap();
     let file = format!("sqlite://{}?mode=rwc", folder.path().join("hq.db").display());
-    let address = scratch::address(folder.path(), "hq").await.unwrap_or(file);
+    let address = scratch::empty_address(folder.path(), "hq").await.unwrap_or(file);
     let database = db::database::connect(ConnectOptions::new(address)).await.unwrap();
     let before = ServerMigrator::migrations().iter().position(|step| step.name() == "m20270104_request_keys").unwrap();
     ServerMigrator::up(&database, Some(u32::try_from(before).unwrap())).await.unwrap();
