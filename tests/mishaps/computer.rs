@@ -150,6 +150,14 @@ impl ShopComputer {
         }
     }
 
+    /// A restored store takes no gift card until its till has reported, which may take ten seconds.
+    pub(super) async fn has_rights_again(&self) {
+        let log = self.folder.path().join("data/S0001/till-1/till.log");
+        let is_told =
+            async || std::fs::read_to_string(&log).ok().filter(|text| text.contains("rights are given again"));
+        until("the store has rights again", is_told).await;
+    }
+
     pub(super) async fn take_cash(&mut self, number: u64) -> Value {
         let till = self.terminal();
         till.pay(CASH).await;

@@ -1,6 +1,5 @@
 //! Receipts that are whole on some disk come back, whichever databases are damaged or copied.
 
-use sandbox::until;
 use std::fs;
 use std::path::Path;
 use std::process::Command;
@@ -29,10 +28,6 @@ fn a_damaged_till_gets_the_receipts_of_a_whole_server_before_a_restore() {
         let balance = issue_gift_card(&shop.owner().await, "").await;
         shop.sell(1).await;
         shop.command(&["backup", "copy"]).unwrap();
-        // A restored store takes no gift card until its till has reported, which may take ten seconds.
-        let log = shop.folder.path().join("data/S0001/till-1/till.log");
-        let has_rights = async || fs::read_to_string(&log).ok().filter(|text| text.contains("rights are given again"));
-        until("the store has rights again", has_rights).await;
         offer_gift_card(&mut shop, &balance).await;
         shows(&shop.owner().await, SALES, "\"2.00\"").await;
         shows(&shop.owner().await, &balance, "\"49.00\"").await;
@@ -135,6 +130,7 @@ fn a_salvaged_receipt_reaches_its_gift_card_after_later_sales() {
         shop.command(&["restore", "copy", "--replace-till"]).unwrap();
         shop.start(None);
         shows(&shop.owner().await, &balance, "\"balance\":\"50.00\"").await;
+        shop.has_rights_again().await;
         offer_gift_card(&mut shop, &balance).await;
         shows(&shop.owner().await, SALES, "\"2.00\"").await;
         shows(&shop.owner().await, &balance, "\"balance\":\"49.00\"").await;
