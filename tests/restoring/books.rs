@@ -97,8 +97,12 @@ fn items_menus_stock_documents_and_payments_come_back_from_a_store_after_a_lost_
         let ended_s = "SELECT CAST(strftime('%s', until_at) AS INTEGER) FROM pricing_record WHERE state = 'stopped'";
         let ended = company.query(Server::HeadOffice, ended_s).await.expect("the promotion has ended");
 
+        let history_s = "SELECT SUM(CAST(strftime('%s', at) AS INTEGER)) FROM pricing_change";
+        let history = company.query(Server::HeadOffice, history_s).await.expect("it has a history");
+
         company.restore(head_office, Mishap::DiskLost).await;
         assert_eq!(company.query(Server::HeadOffice, ended_s).await, Some(ended));
+        assert_eq!(company.query(Server::HeadOffice, history_s).await, Some(history));
         let office = company.office();
         pay(office).await;
         assert_eq!(read_books(office).await, before);

@@ -113,6 +113,7 @@ struct HistoryEntry<'a> {
     kind: &'a str,
     id: i64,
     who: &'a str,
+    at: NaiveDateTime,
     action: &'static str,
     before: &'a Value,
     after: &'a Value,
@@ -329,7 +330,8 @@ impl PromotionBook {
         let body = to_body(&groups);
         let redo = program::recovery::datasets::redo(PROMOTIONS, GROUPS_KEY, Some(&body));
         datasets::put(&transaction, PROMOTIONS, vec![records::row(GROUPS_KEY.to_owned(), body)?]).await?;
-        let entry = HistoryEntry { kind: GROUPS, id: 0, who, action: "saved", before: &before, after: &after };
+        let entry =
+            HistoryEntry { kind: GROUPS, id: 0, who, at: self.now(), action: "saved", before: &before, after: &after };
         let change = self.add_history(&transaction, entry).await?;
         changes::write(&transaction, who, self.clock.now_ms(), [change.redone_by(redo)]).await?;
         self.commit(transaction).await
@@ -361,17 +363,18 @@ impl PromotionBook {
         let body = json!(record);
         write_row(transaction, record, &body, state).await?;
 
+        let at = self.now();
         // A new record is its own history.
         let before = before.map(|before| json!(before));
         let entry =
-            HistoryEntry { kind: R::KIND, id, who, action, before: before.as_ref().unwrap_or(&body), after: &body };
+            HistoryEntry { kind: R::KIND, id, who, at, action, before: before.as_ref().unwrap_or(&body), after: &body };
         let mut change = self.add_history(transaction, entry).await?;
         if before.is_none() {
             change.fields = differences(&Value::Null, &body);
         }
         change.redo = Some(match action {
-            "ended" => redo::of_ending(who, record, state),
-            _ => redo::of_storing(who, record, state, self.now()),
+            "ended" => redo::of_ending(who, record, state, at),
+            _ => redo::of_storing(who, record, state, at),
         });
         changes::write(transaction, who, self.clock.now_ms(), [change]).await
     }
@@ -382,14 +385,14 @@ impl PromotionBook {
         transaction: &DatabaseTransaction,
         entry: HistoryEntry<'_>,
     ) -> Result<changes::LoggedChange, DbErr> {
-        let HistoryEntry { kind, id, who, action, before, after } = entry;
+        let HistoryEntry { kind, id, who, at, action, before, after } = entry;
         let fields = differences(before, after);
         let text = "INSERT INTO pricing_change (kind, id, number, at, who, action, changes) \
                     SELECT $1, $2, COALESCE(MAX(number), 0) + 1, $3, $4, $5, $6 FROM pricing_change WHERE kind = $1 AND id = $2";
         let values = [
             kind.into(),
             id.into(),
-            self.now().to_string().into(),
+            at.to_string().into(),
             who.into(),
             action.into(),
             json!(fields).to_string().into(),

@@ -23,7 +23,10 @@ pub(crate) struct BookStep {
     stored: Option<StoredStep>,
     /// It is `None` if the record ends at once.
     until: Option<NaiveDateTime>,
-    /// A record that ends at once has ended then. Steps of earlier releases lack it.
+    /// The record was ended at this time. Steps of earlier releases lack it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    ended_at: Option<NaiveDateTime>,
+    /// A record that ends at once has this as the end of its period.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     stopped_at: Option<NaiveDateTime>,
 }
@@ -43,19 +46,15 @@ fn step_of<R: BookRecord>(who: &str, record: &R) -> BookStep {
         who: who.to_owned(),
         stored: None,
         until: None,
+        ended_at: None,
         stopped_at: None,
     }
 }
 
-pub(super) fn of_ending<R: BookRecord>(who: &str, record: &R, state: PublishState) -> Redo {
-    let end = record.period().until;
-    let step = step_of(who, record);
-    let step = if state == PublishState::Stopped {
-        BookStep { stopped_at: end, ..step }
-    } else {
-        BookStep { until: end, ..step }
-    };
-    Redo::step(REDO, &step)
+pub(super) fn of_ending<R: BookRecord>(who: &str, record: &R, state: PublishState, at: NaiveDateTime) -> Redo {
+    let until = record.period().until.filter(|_| state != PublishState::Stopped);
+    let stopped_at = record.period().until.filter(|_| state == PublishState::Stopped);
+    Redo::step(REDO, &BookStep { until, stopped_at, ended_at: Some(at), ..step_of(who, record) })
 }
 
 pub(super) fn of_storing<R: BookRecord>(who: &str, record: &R, state: PublishState, at: NaiveDateTime) -> Redo {
@@ -83,7 +82,8 @@ impl PromotionBook {
             return Ok(());
         }
         let before = json!(record);
-        let end = step.until.or(step.stopped_at).unwrap_or(self.now());
+        let at = step.ended_at.unwrap_or(self.now());
+        let end = step.until.or(step.stopped_at).unwrap_or(at);
         record.set_until(record.period().until.map_or(end, |old_end| old_end.min(end)));
         let is_at_once = step.until.is_none();
         let ending = if is_at_once { RecordEnding::AtOnce } else { RecordEnding::Scheduled };
@@ -92,7 +92,8 @@ impl PromotionBook {
         let after = json!(record);
         write_row(&transaction, &record, &after, if is_at_once { PublishState::Stopped } else { state }).await?;
         let id = i64::from(step.id);
-        let entry = HistoryEntry { kind: R::KIND, id, who: &step.who, action: "ended", before: &before, after: &after };
+        let entry =
+            HistoryEntry { kind: R::KIND, id, who: &step.who, at, action: "ended", before: &before, after: &after };
         self.add_history(&transaction, entry).await?;
         self.commit(transaction).await
     }
@@ -109,7 +110,7 @@ impl PromotionBook {
         }
         write_row(&transaction, &record, &body, state).await?;
         let id = i64::from(record.id());
-        let entry = HistoryEntry { kind: R::KIND, id, who, action: state.action(), before: &body, after: &body };
+        let entry = HistoryEntry { kind: R::KIND, id, who, at, action: state.action(), before: &body, after: &body };
         self.add_history(&transaction, entry).await?;
         self.commit(transaction).await
     }
