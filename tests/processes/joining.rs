@@ -208,8 +208,10 @@ fn a_till_joins_a_replaced_server_in_its_own_folder_and_delivers_what_it_has_sol
         owner.api(Method::PUT, "/api/v1/stores/north/tills/2", json!({})).await;
         let code_from = async |path: &str| {
             let made = async || {
-                let (_, made) = owner.api(Method::POST, &format!("/api/v1/stores/north/{path}"), json!({})).await;
-                made["code"].as_str().map(str::to_owned).ok_or_else(|| made.to_string())
+                let (status, made) = owner.api(Method::POST, &format!("/api/v1/stores/north/{path}"), json!({})).await;
+                // A refusal has a field of that name too.
+                let code = made["code"].as_str().filter(|_| status.is_success());
+                code.map(str::to_owned).ok_or_else(|| made.to_string())
             };
             until_ok("a code", made).await
         };
@@ -246,7 +248,8 @@ fn bad_codes_and_bad_forms_get_clear_errors_and_change_nothing() {
         let owner = Owner::of_single_shop().await;
         owner.api(Method::PUT, "/api/v1/stores/north", json!({ "name": "North" })).await;
         let code = async |query: &str| {
-            let (_, made) = owner.api(Method::POST, &format!("/api/v1/stores/north/code{query}"), json!({})).await;
+            let (status, made) = owner.api(Method::POST, &format!("/api/v1/stores/north/code{query}"), json!({})).await;
+            assert!(status.is_success(), "{made}");
             made["code"].as_str().unwrap().to_owned()
         };
         let replaced = code("").await;
