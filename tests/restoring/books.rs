@@ -1,7 +1,7 @@
 //! What the back office has entered after a backup reads the same once the head office is restored.
 
 use domain::ids::ItemCode;
-use reqwest::Method;
+use reqwest::{Method, StatusCode};
 use sandbox::in_system;
 use sandbox::visitor::Visitor;
 use serde_json::{Value, json};
@@ -31,9 +31,15 @@ async fn pay(office: &Visitor) {
     request.send().await.and_then(reqwest::Response::error_for_status).expect("it is accepted");
 }
 
-async fn keep_books(office: &Visitor) {
+/// It sends the same request each time, to a route that only keeps its answer.
+async fn add_items(office: &Visitor) -> StatusCode {
     let item = |number| json!({ "code": format!("B{number}"), "name": "Bulk", "price": "5.00", "vat": "10" });
-    post(office, "/api/v1/items", (1..=120).map(item).collect()).await;
+    let request = office.ask(Method::POST, "/api/v1/items").header("idempotency-key", "bulk");
+    request.json(&Value::from_iter((1..=120).map(item))).send().await.expect("an answer").status()
+}
+
+async fn keep_books(office: &Visitor) {
+    assert!(add_items(office).await.is_success());
     office.send_json(Method::PUT, "/api/v1/items/B7", &json!({ "name": "Seven", "price": "7.00", "vat": "10" })).await;
     office.send_json(Method::DELETE, "/api/v1/items/B8", &Value::Null).await;
     office.send_json(Method::PUT, "/api/v1/menu", &json!({ "entries": [{ "what": "SOUP" }], "groups": [] })).await;
@@ -100,11 +106,18 @@ fn items_menus_stock_documents_and_payments_come_back_from_a_store_after_a_lost_
         let history_s = "SELECT SUM(CAST(strftime('%s', at) AS INTEGER)) FROM pricing_change";
         let history = company.query(Server::HeadOffice, history_s).await.expect("it has a history");
 
+        let items_logged = "SELECT COUNT(*) FROM change_log WHERE area = 'items' AND subject LIKE 'B%'";
+        let document_history = "SELECT SUM(number * at_ms + LENGTH(action || detail)) FROM stock_change";
+        let documents_before = company.query(Server::HeadOffice, document_history).await;
+
         company.restore(head_office, Mishap::DiskLost).await;
+        assert_eq!(company.query(Server::HeadOffice, items_logged).await, Some(122));
+        assert_eq!(company.query(Server::HeadOffice, document_history).await, documents_before);
         assert_eq!(company.query(Server::HeadOffice, ended_s).await, Some(ended));
         assert_eq!(company.query(Server::HeadOffice, history_s).await, Some(history));
         let office = company.office();
         pay(office).await;
+        assert_eq!(add_items(office).await, StatusCode::CONFLICT);
         assert_eq!(read_books(office).await, before);
         assert_eq!(office.json("/api/v1/backups/undone?outcome=lost").await["actions"], json!([]));
         let catalogue = &company.till(Server::Shop).node().catalogue;

@@ -110,6 +110,13 @@ pub fn register(context: &mut NodeContext, ports: BackupPorts) -> Registration {
     });
 
     context.restore_steps.redo(db::trail::LOG_ONLY, async |()| Ok(RedoOutcome::Done));
+    let database = context.database.clone();
+    context.restore_steps.redo(db::changes::ROWS_REDO, async move |rows| {
+        let transaction = database.begin().await?;
+        db::changes::write_rows_again(&transaction, rows).await?;
+        transaction.commit().await?;
+        Ok(RedoOutcome::Done)
+    });
 
     let trail = OwnTrail::new(context.database.clone());
     let recovering = RecoveryRunner::new(context, trail.clone(), ports.is_in_charge.clone());

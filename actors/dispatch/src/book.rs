@@ -56,7 +56,7 @@ impl From<DbErr> for ChannelEditError {
 impl ChannelBook {
     pub(crate) fn new(context: &NodeContext, of_file: DispatchSettings) -> ChannelBook {
         ChannelBook {
-            store: RecordStore::of(context, CHANNELS),
+            store: RecordStore::redone_by_caller(context, CHANNELS),
             of_file: Arc::new(of_file),
             joined: watch::Sender::default(),
             reloading: Mutex::default(),
@@ -119,7 +119,8 @@ impl ChannelBook {
         // The book is older than the publisher, which is made from it.
         let store = self.store.clone().publishing_to(events);
         let mut list = store.open().await?;
-        self.change(&mut store.read(list.transaction()).await?, &edit).map_err(ChannelEditError::Invalid)?;
+        let stored = serde_json::from_value(json!(list.records())).map_err(|error| DbErr::Json(error.to_string()))?;
+        self.check(stored, &edit).map_err(ChannelEditError::Invalid)?;
 
         let id = edit.after.or(edit.before).map(StoredChannel::id).unwrap_or_default();
         if let Some(old_id) = edit.before.map(StoredChannel::id).filter(|old_id| *old_id != id) {
@@ -138,19 +139,18 @@ impl ChannelBook {
     pub(crate) fn take_part_in_restores(self: &Arc<Self>, context: &NodeContext) {
         let book = self.clone();
         context.restore_steps.redo(CHANNELS.name, async move |state: RecordState| {
-            let removed = state.stored.is_null().then(|| state.id.clone());
-            let outcome = book.store.redo(state).await?;
-            book.reload().await?;
-            if let Some(id) = removed {
-                let transaction = book.store.database().begin().await?;
-                discard_unsent(&transaction, &id).await?;
-                transaction.commit().await?;
+            let mut list = book.store.open().await?;
+            if state.stored.is_null() {
+                discard_unsent(list.transaction(), &state.id).await?;
             }
+            let outcome = list.redo(state);
+            list.commit().await?;
+            book.reload().await?;
             Ok(outcome)
         });
     }
 
-    fn change(&self, stored: &mut ChannelsById, edit: &ChannelEdit<'_>) -> Result<(), ValidationError> {
+    fn check(&self, mut stored: ChannelsById, edit: &ChannelEdit<'_>) -> Result<(), ValidationError> {
         if edit.before.is_some_and(|before| stored.remove(&before.id()).as_ref() != Some(before)) {
             return Err(validation_error!("", "stale-form"));
         }

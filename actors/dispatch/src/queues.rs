@@ -17,7 +17,7 @@ use crate::packs::{self, EventOfStore, PackedData, PackedEvent};
 use crate::settings::Webhook;
 use crate::{DeliveryQueue, TEXTS};
 
-/// With this many mails unsent, no more are taken from people and programs. Alarms and reports still are.
+/// Once this many mails are unsent, the queue refuses mail from people and programs. It still takes alarms and reports.
 const WAITING_MAX: u64 = 10_000;
 
 impl EventQueue for DeliveryQueue {

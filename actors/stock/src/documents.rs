@@ -1,6 +1,6 @@
 //! Keeps documents and their history.
 
-mod body;
+pub(crate) mod body;
 pub(crate) mod booking;
 pub(crate) mod claims;
 mod cost_changes;
@@ -99,17 +99,20 @@ pub(crate) async fn note_in_trail(
     verb: &str,
     document: &StockDocument,
 ) -> Result<(), DbErr> {
-    let redo = if change.lists_in_trail { recovery::redo_of_document(change, who, document).await? } else { None };
+    if !change.lists_in_trail {
+        return Ok(());
+    }
+    let redo = recovery::redo_of_document(change, who, document).await?;
     list_in_trail(change, who, verb, document, redo).await
 }
 
-/// Describes the document for the report of a restore. Without `redo` somebody must enter it again.
+/// Describes the document for the report of a restore.
 pub(crate) async fn list_in_trail(
     change: &StockTransaction,
     who: &str,
     verb: &str,
     document: &StockDocument,
-    redo: Option<Redo>,
+    redo: Redo,
 ) -> Result<(), DbErr> {
     const LINES_NAMED_MAX: usize = 200;
     if !change.lists_in_trail {
@@ -133,7 +136,7 @@ pub(crate) async fn list_in_trail(
     }
 
     let action = TrailAction::new(crate::RECOVERY.area, verb, &subject).by(who).with_details(&details.join("; "));
-    trail::write(&change.transaction, &TrailAction { redo, ..action }).await.map(drop)
+    trail::write(&change.transaction, &action.redone_by(redo)).await.map(drop)
 }
 
 /// A draft that will replace `posted`.

@@ -3,32 +3,31 @@
 //! A document keeps its id, its number and its time. One that can no longer be posted stays as a draft, and is listed as
 //! lost.
 
+mod history;
+pub(crate) mod late_recipes;
 pub(crate) mod setup;
 
-use db::QueryExt;
 use db::trail::Redo;
 use domain::stock::document::{DocumentState, StockDocument};
 use program::feature::NodeContext;
-use program::recovery::{RedoOutcome, datasets, is_waiting};
+use program::recovery::{RedoOutcome, count_waiting_steps, datasets, is_waiting};
 use sea_orm::DbErr;
 use serde::{Deserialize, Serialize};
 
+use self::history::HistoryLine;
 use self::setup::SetupStep;
 use crate::debts::{self, EnteredDebt};
-use crate::documents::{self, orders, places, posting};
-use crate::rows::values;
+use crate::documents::{self, body, orders, places, posting};
 use crate::rules::document::orders::OrderRest;
+use crate::stores::office;
 use crate::{Stock, StockError, StockTransaction, suppliers};
 
 const REDO: &str = "stock_step";
-/// A longer document would not fit the trail.
-const LINES_MAX: usize = 20_000;
+const UNCOPIED_REDO: &str = "stock_uncopied_draft";
 
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum StockStep {
-    /// A draft was saved, deleted or posted, as its state says.
-    Stored(Box<StockDocument>),
     Reversed(i64),
     RestDecided {
         order: i64,
@@ -43,14 +42,32 @@ pub(crate) enum StockStep {
         id: String,
         document: i64,
     },
+}
+
+/// All of these are one kind of action, so that they are redone in one order.
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum NotedStep {
+    Document(DocumentCopy),
+    Ledger { who: String, step: StockStep, origin: StepOrigin },
     Setup(SetupStep),
 }
 
+/// A draft was saved, deleted or posted, as its state says.
 #[derive(Serialize, Deserialize)]
-struct NamedStep {
+struct DocumentCopy {
     who: String,
-    step: StockStep,
     origin: StepOrigin,
+    /// It is encoded as in the document's row, where a long one is compressed.
+    body: String,
+    history: Vec<HistoryLine>,
+}
+
+/// This version of a draft has no copy in the trail. It is back if a later one is.
+#[derive(Serialize, Deserialize)]
+struct UncopiedDraft {
+    id: i64,
+    version: u32,
 }
 
 /// What a step that is redone keeps of its first run.
@@ -63,64 +80,74 @@ pub(crate) struct StepOrigin {
 }
 
 pub(crate) fn redo(who: &str, step: StockStep) -> Redo {
-    Redo::step(REDO, &NamedStep { who: who.to_owned(), step, origin: StepOrigin::default() })
+    Redo::step(REDO, &NotedStep::Ledger { who: who.to_owned(), step, origin: StepOrigin::default() })
 }
 
 pub(crate) async fn redo_of_document(
     change: &StockTransaction,
     who: &str,
     document: &StockDocument,
-) -> Result<Option<Redo>, DbErr> {
+) -> Result<Redo, DbErr> {
     let who = who.to_owned();
     let mut origin = StepOrigin { at_ms: Some(change.now.timestamp_millis()), debt_entry: None };
     if document.state == DocumentState::Reversed {
-        return Ok(Some(Redo::step(REDO, &NamedStep { who, step: StockStep::Reversed(document.id), origin })));
-    }
-    if document.lines.len() > LINES_MAX {
-        return Ok(None);
+        return Ok(Redo::step(REDO, &NotedStep::Ledger { who, step: StockStep::Reversed(document.id), origin }));
     }
     if document.state == DocumentState::Posted {
         origin.debt_entry = debts::of_document(&change.transaction, document.id).await?.map(|entry| entry.id);
     }
-    let step = NamedStep { who, step: StockStep::Stored(Box::new(document.clone())), origin };
-    Ok(Some(Redo::of_record(REDO, &document.id.to_string(), &step).compressed()))
+    let history = history::last_lines(&change.transaction, document.id).await?;
+    let copy = DocumentCopy { who, origin, body: body::encode(document)?, history };
+    Ok(Redo::of_record(REDO, &document.id.to_string(), &NotedStep::Document(copy)).compressed())
+}
+
+pub(crate) fn redo_by_later_copy(draft: &StockDocument) -> Redo {
+    Redo::step(UNCOPIED_REDO, &UncopiedDraft { id: draft.id, version: draft.version })
 }
 
 pub(crate) fn take_part(context: &NodeContext, stock: &Stock) {
     let restored = stock.clone();
     context.restore_steps.redo(suppliers::LIST.name, async move |state| Ok(restored.redo_supplier(state).await?));
 
+    let reader = stock.database.reader.clone();
+    context.restore_steps.redo(UNCOPIED_REDO, async move |UncopiedDraft { id, version }| {
+        if is_waiting(&reader, REDO).await? {
+            return Ok(RedoOutcome::NotYet);
+        }
+        match documents::get(&reader, id).await {
+            Ok(stored) => Ok(RedoOutcome::done_if(stored.version >= version)),
+            Err(error) => outcome_of(Err(error)),
+        }
+    });
+
     let stock = Stock { lists_in_trail: false, ..stock.clone() };
-    context.restore_steps.redo(REDO, async move |NamedStep { who, step, origin }| {
+    context.restore_steps.redo(REDO, async move |noted: NotedStep| {
         let reader = &stock.database.reader;
         if is_waiting(reader, datasets::REDO).await? || is_waiting(reader, suppliers::LIST.name).await? {
             return Ok(RedoOutcome::NotYet);
         }
         stock.index_catalogue().await?;
-        let draft = match &step {
-            StockStep::Stored(document) if document.state == DocumentState::Posted => Some(as_draft(document)),
-            _ => None,
+        let is_step = !matches!(noted, NotedStep::Document(_));
+        let result = match noted {
+            NotedStep::Document(copy) => Box::pin(bring_back(&stock, copy)).await,
+            NotedStep::Ledger { who, step, origin } => Box::pin(apply(&stock, &who, origin, step)).await,
+            NotedStep::Setup(step) => Box::pin(stock.redo_setup(step)).await,
         };
-        if take(&stock, &who, origin, step).await? {
-            return Ok(RedoOutcome::Done);
+        let outcome = outcome_of(result)?;
+        // A store is computed once for all the recipes that have come late.
+        if is_step && count_waiting_steps(reader, REDO).await? == 1 {
+            Box::pin(late_recipes::recompute(&stock)).await?;
         }
-        if let Some(draft) = draft {
-            take(&stock, &who, origin, StockStep::Stored(Box::new(StockDocument { number: 0, ..draft }))).await?;
-        }
-        Ok(RedoOutcome::Lost)
+        Ok(outcome)
     });
 }
 
-fn as_draft(posted: &StockDocument) -> StockDocument {
-    StockDocument { state: DocumentState::Draft, ..posted.clone() }
-}
-
-/// Returns false if the step is refused.
-async fn take(stock: &Stock, who: &str, origin: StepOrigin, step: StockStep) -> anyhow::Result<bool> {
-    match Box::pin(apply(stock, who, origin, step)).await {
-        Ok(()) => Ok(true),
+/// A step that is refused is lost. After an error of the database it is tried again.
+fn outcome_of(result: Result<(), StockError>) -> anyhow::Result<RedoOutcome> {
+    match result {
+        Ok(()) => Ok(RedoOutcome::Done),
         Err(StockError::Database(error)) => Err(error.into()),
-        Err(StockError::Invalid(_) | StockError::Unknown) => Ok(false),
+        Err(StockError::Invalid(_) | StockError::Unknown) => Ok(RedoOutcome::Lost),
     }
 }
 
@@ -128,7 +155,6 @@ async fn take(stock: &Stock, who: &str, origin: StepOrigin, step: StockStep) -> 
 async fn apply(stock: &Stock, who: &str, origin: StepOrigin, step: StockStep) -> Result<(), StockError> {
     let change = StockTransaction { origin, ..stock.begin().await? };
     match step {
-        StockStep::Stored(document) => store(&change, who, *document).await?,
         StockStep::Reversed(id) => {
             let document = documents::get(&change.transaction, id).await?;
             if document.state != DocumentState::Reversed {
@@ -141,35 +167,47 @@ async fn apply(stock: &Stock, who: &str, origin: StepOrigin, step: StockStep) ->
         }
         StockStep::DebtEntered(entered) => debts::enter_again(&change, who, entered).await?,
         StockStep::DebtVoided(id) => debts::void_again(&change, who, id).await?,
-        StockStep::Taken { store, id, document } => {
-            let insert =
-                "INSERT INTO stock_taken_delivery (store, id, document) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING";
-            db::sql(insert, values![store, id, document]).execute(&change.transaction).await?;
-        }
-        StockStep::Setup(step) => {
-            // Each of these has a transaction of its own.
-            change.transaction.rollback().await?;
-            return stock.redo_setup(step).await;
-        }
+        StockStep::Taken { store, id, document } => office::note_taken(&change, &store, &id, document).await?,
     }
     Ok(change.transaction.commit().await?)
 }
 
-async fn store(change: &StockTransaction, who: &str, document: StockDocument) -> Result<(), StockError> {
-    match documents::get(&change.transaction, document.id).await {
+/// A posting that is refused leaves a draft, and is returned as the error.
+async fn bring_back(stock: &Stock, copy: DocumentCopy) -> Result<(), StockError> {
+    let document = body::decode(&copy.body)?;
+    let was_posted = document.state == DocumentState::Posted;
+    let result = store(stock, &copy, document, &copy.history).await;
+    if was_posted && matches!(result, Err(StockError::Invalid(_) | StockError::Unknown)) {
+        let draft = StockDocument { state: DocumentState::Draft, number: 0, ..body::decode(&copy.body)? };
+        // The newest line tells of the posting.
+        store(stock, &copy, draft, copy.history.get(1..).unwrap_or_default()).await?;
+    }
+    result
+}
+
+async fn store(
+    stock: &Stock,
+    copy: &DocumentCopy,
+    mut document: StockDocument,
+    history: &[HistoryLine],
+) -> Result<(), StockError> {
+    let change = StockTransaction { origin: copy.origin, ..stock.begin().await? };
+    let id = document.id;
+    match documents::get(&change.transaction, id).await {
         Ok(stored) if stored.state != DocumentState::Draft => return Ok(()),
         Ok(_) | Err(StockError::Unknown) => {}
         Err(error) => return Err(error),
     }
-    let is_posted = document.state == DocumentState::Posted;
-    let mut document = if is_posted { as_draft(&document) } else { document };
+
     // Storing it counts as a change, which its version has already.
     document.version = document.version.saturating_sub(1);
-    places::admit(change, &mut document).await?;
-    if is_posted {
-        return Box::pin(posting::post(change, who, document)).await.map(drop);
+    places::admit(&change, &mut document).await?;
+    if document.state == DocumentState::Posted {
+        let draft = StockDocument { state: DocumentState::Draft, ..document };
+        Box::pin(posting::post(&change, &copy.who, draft)).await?;
+    } else {
+        documents::store(&change, &mut document).await?;
     }
-    documents::store(change, &mut document).await?;
-    let action = if document.state == DocumentState::Deleted { "deleted" } else { "saved" };
-    Ok(documents::note(change, document.id, who, action, String::new()).await?)
+    history::put_back(&change.transaction, id, history).await?;
+    Ok(change.transaction.commit().await?)
 }

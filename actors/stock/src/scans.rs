@@ -190,12 +190,13 @@ impl Stock {
             if added > 0 {
                 fill_prices(&change.transaction, &mut document, stores).await?;
                 documents::store(&change, &mut document).await?;
-                let is_kept =
-                    document.lines.len() <= ALWAYS_KEPT_LINES || document.version.is_multiple_of(SCANS_PER_COPY);
-                let redo =
-                    if is_kept { crate::recovery::redo_of_document(&change, who, &document).await? } else { None };
-                documents::list_in_trail(&change, who, "saved", &document, redo).await?;
                 note_once(&change, document.id, who).await?;
+                if document.lines.len() <= ALWAYS_KEPT_LINES || document.version.is_multiple_of(SCANS_PER_COPY) {
+                    documents::note_in_trail(&change, who, "saved", &document).await?;
+                } else {
+                    let redo = crate::recovery::redo_by_later_copy(&document);
+                    documents::list_in_trail(&change, who, "saved", &document, redo).await?;
+                }
             }
         }
         change.transaction.commit().await?;

@@ -18,6 +18,7 @@ use migrations::stock::{stock_recipe, stock_store, stock_terms};
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter, QuerySelect};
 use web::rights::StoreScope;
 
+use crate::recovery::late_recipes;
 use crate::recovery::setup::SetupStep;
 use crate::rows::{KEYS_MAX, from_json, in_keys, row, to_json, values};
 use crate::rules::recipe::{Recipe, Recipes};
@@ -286,6 +287,9 @@ impl Stock {
         from_ms: Option<i64>,
     ) -> Result<(), StockError> {
         let StockTransaction { transaction, now, .. } = self.begin().await?;
+        if let Some(from_ms) = from_ms {
+            late_recipes::note_stale_stores(&transaction, from_ms).await?;
+        }
         let from_ms = from_ms.unwrap_or(now.timestamp_millis());
         let mut recipes = Recipes::default();
         add_recipes(&mut recipes, stock_recipe::Entity::find().fetch_all(&transaction).await?)?;

@@ -1,8 +1,8 @@
 //! Words the difference between two programmes for the log of changes, at a venue and at the head office.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use db::changes::LoggedChange;
+use db::changes::{LoggedChange, RecordsBySubject};
 use db::trail::Redo;
 use serde_json::{Value, json};
 use web::components::dotted;
@@ -14,9 +14,6 @@ use crate::wording::minute_text;
 
 pub(crate) const AREA: &str = "programme";
 
-/// Each is a flat object, which is listed by its field `name`.
-pub(crate) type LoggedRecords = BTreeMap<String, Value>;
-
 fn owned((name, value): (&String, &Value)) -> (String, Value) {
     (name.clone(), value.clone())
 }
@@ -27,7 +24,7 @@ fn flat(record: Value) -> Value {
 }
 
 /// The keys of shows and scales outlive a renaming.
-fn setup_records(setup: &VenueSetup) -> LoggedRecords {
+fn setup_records(setup: &VenueSetup) -> RecordsBySubject {
     let mut records = BTreeMap::new();
     for show in &setup.shows {
         records.insert(format!("show {}", show.id), flat(json!(show)));
@@ -57,7 +54,7 @@ fn setup_records(setup: &VenueSetup) -> LoggedRecords {
     records
 }
 
-pub(crate) fn venue_records(venue: &Venue) -> LoggedRecords {
+pub(crate) fn venue_records(venue: &Venue) -> RecordsBySubject {
     let programme: &Programme = &venue.programme();
     let mut records = setup_records(&programme.setup);
     for (id, hall) in venue.halls().iter().filter(|(_, hall)| !hall.design.is_removed) {
@@ -84,13 +81,11 @@ pub(crate) fn of_setup(before: &VenueSetup, after: &VenueSetup) -> Vec<LoggedCha
     between(&setup_records(before), &setup_records(after))
 }
 
-pub(crate) fn between(before: &LoggedRecords, after: &LoggedRecords) -> Vec<LoggedChange> {
-    let change = |key| {
-        let old = before.get(key).unwrap_or(&Value::Null);
-        let mut change = LoggedChange::between(AREA, "", old, after.get(key).unwrap_or(&Value::Null));
+/// The log lists a record by its field `name`.
+pub(crate) fn between(before: &RecordsBySubject, after: &RecordsBySubject) -> Vec<LoggedChange> {
+    let named = |mut change: LoggedChange| {
         change.subject = std::mem::take(&mut change.name);
         change.redone_by(Redo::step(db::trail::LOG_ONLY, &()))
     };
-    let keys = BTreeSet::from_iter(before.keys().chain(after.keys()));
-    keys.into_iter().filter(|key| before.get(*key) != after.get(*key)).map(change).collect()
+    LoggedChange::between_lists(AREA, before, after).into_iter().map(named).collect()
 }

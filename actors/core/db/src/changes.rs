@@ -2,7 +2,8 @@
 
 pub mod packs;
 
-use std::collections::BTreeMap;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
 
 use migrations::shared::change_log;
@@ -23,6 +24,12 @@ pub const HIDDEN: &str = "••••";
 
 /// Of the changes of one call, the trail lists this many and counts the rest.
 pub const LISTED_MAX: usize = 50;
+/// A restore hands the state of a [`Redo`] of this kind to [`write_rows_again`].
+pub const ROWS_REDO: &str = "log_rows";
+const ROWS_PER_ACTION: usize = 2_000;
+
+/// Each record is a flat JSON object.
+pub type RecordsBySubject = BTreeMap<String, Value>;
 
 #[derive(Clone, Debug, Default)]
 pub struct LoggedChange {
@@ -52,6 +59,19 @@ impl LoggedChange {
         let name = after["name"].as_str().or(before["name"].as_str()).unwrap_or_default().to_owned();
         let fields = changed_fields(before, after);
         LoggedChange { area, subject: subject.to_owned(), name, action, fields, ..LoggedChange::default() }
+    }
+
+    /// Compares two lists of records by their subjects, and returns a change for each record that differs.
+    pub fn between_lists(area: &'static str, before: &RecordsBySubject, after: &RecordsBySubject) -> Vec<LoggedChange> {
+        let mut changes = Vec::new();
+        for subject in BTreeSet::from_iter(before.keys().chain(after.keys())) {
+            let old = before.get(subject).unwrap_or(&Value::Null);
+            let new = after.get(subject).unwrap_or(&Value::Null);
+            if old != new {
+                changes.push(LoggedChange::between(area, subject, old, new));
+            }
+        }
+        changes
     }
 
     #[must_use]
@@ -127,8 +147,8 @@ pub async fn write_again(db: &dyn Executor, action: &TrailAction) -> Result<(), 
     Ok(())
 }
 
-/// Writes to the log and to the trail. A change in which nothing differs is left out. `who` is empty for a command or a
-/// partner's file.
+/// Writes to the log and to the trail. A change in which nothing differs is left out, but a restore still redoes it.
+/// `who` is empty for a command or a partner's file.
 pub async fn write(
     transaction: &DatabaseTransaction,
     who: &str,
@@ -136,22 +156,28 @@ pub async fn write(
     changes: impl IntoIterator<Item = LoggedChange>,
 ) -> Result<(), DbErr> {
     let mut unlisted_by_area: BTreeMap<&str, usize> = BTreeMap::new();
-    let changes = Vec::from_iter(changes.into_iter().filter(|change| !change.is_empty()));
-    for (index, change) in changes.iter().enumerate() {
-        if index < LISTED_MAX || change.redo.is_some() {
+    let mut rows = Vec::new();
+    for change in changes {
+        if change.is_empty() {
+            if let Some(redo) = change.redo.filter(|redo| redo.kind != trail::LOG_ONLY) {
+                trail::write(transaction, &TrailAction::unlisted(redo)).await?;
+            }
+            continue;
+        }
+        if rows.len() < LISTED_MAX || change.redo.is_some() {
             trail::write(transaction, &change.as_action(who)).await?;
         } else {
             *unlisted_by_area.entry(change.area).or_default() += 1;
         }
+        rows.push(LogRow::new(who, at_ms, change));
     }
     for (area, count) in unlisted_by_area {
         count_in_trail(transaction, area, who, count).await?;
     }
-    write_log(transaction, who, at_ms, changes).await
+    write_rows(transaction, rows).await
 }
 
-/// Writes changes that one `redo` brings back together. If they are many, the trail only counts them, and a restore does
-/// not put them back into the log.
+/// Writes changes that one `redo` brings back together. If they are many, the list of a restore only counts them.
 pub async fn write_together(
     transaction: &DatabaseTransaction,
     who: &str,
@@ -163,29 +189,67 @@ pub async fn write_together(
     let Some(area) = changes.first().map(|change| change.area) else {
         return trail::write(transaction, &TrailAction::unlisted(redo)).await.map(drop);
     };
-    if changes.len() > LISTED_MAX {
-        let action = TrailAction::new(area, "changed_together", &changes.len().to_string()).by(who);
-        trail::write(transaction, &action.redone_by(redo)).await?;
-        return write_log(transaction, who, at_ms, changes).await;
+    if changes.len() <= LISTED_MAX {
+        let redos = std::iter::once(redo).chain(std::iter::repeat(Redo::step(trail::LOG_ONLY, &())));
+        let changes = Vec::from_iter(changes.into_iter().zip(redos).map(|(change, redo)| change.redone_by(redo)));
+        return write(transaction, who, at_ms, changes).await;
     }
-    let redos = std::iter::once(redo).chain(std::iter::repeat(Redo::step(trail::LOG_ONLY, &())));
-    let changes = Vec::from_iter(changes.into_iter().zip(redos).map(|(change, redo)| change.redone_by(redo)));
-    write(transaction, who, at_ms, changes).await
+
+    let action = TrailAction::new(area, "changed_together", &changes.len().to_string()).by(who);
+    trail::write(transaction, &action.redone_by(redo)).await?;
+    let rows = Vec::from_iter(changes.into_iter().map(|change| LogRow::new(who, at_ms, change)));
+    for part in rows.chunks(ROWS_PER_ACTION) {
+        trail::write(transaction, &TrailAction::unlisted(Redo::step(ROWS_REDO, &part).compressed())).await?;
+    }
+    write_rows(transaction, rows).await
 }
 
-async fn write_log(
-    transaction: &DatabaseTransaction,
-    who: &str,
+/// An entry as it is stored. The trail keeps those of a large change in this form.
+#[derive(Serialize, Deserialize)]
+pub struct LogRow {
+    id: String,
     at_ms: i64,
-    changes: Vec<LoggedChange>,
-) -> Result<(), DbErr> {
-    let mut rows: Vec<SqlValue> = Vec::new();
-    for LoggedChange { area, subject, name, store, action, fields, .. } in changes {
-        rows.extend([new_id().into(), at_ms.into()]);
-        let texts = [who, area, &subject, &name, &store, action, &Value::Object(fields).to_string()];
-        rows.extend(texts.map(SqlValue::from));
+    who: String,
+    area: String,
+    subject: String,
+    name: String,
+    store: String,
+    action: String,
+    fields: String,
+}
+
+impl LogRow {
+    fn new(who: &str, at_ms: i64, change: LoggedChange) -> LogRow {
+        LogRow {
+            id: new_id(),
+            at_ms,
+            who: who.to_owned(),
+            area: change.area.to_owned(),
+            subject: change.subject,
+            name: change.name,
+            store: change.store,
+            action: change.action.to_owned(),
+            fields: Value::Object(change.fields).to_string(),
+        }
     }
-    bulk::write(transaction, &CHANGE_LOG, rows).await
+}
+
+async fn write_rows(transaction: &DatabaseTransaction, rows: Vec<LogRow>) -> Result<(), DbErr> {
+    let mut values: Vec<SqlValue> = Vec::new();
+    for LogRow { id, at_ms, who, area, subject, name, store, action, fields } in rows {
+        values.extend([id.into(), at_ms.into()]);
+        values.extend([who, area, subject, name, store, action, fields].map(SqlValue::from));
+    }
+    bulk::write(transaction, &CHANGE_LOG, values).await
+}
+
+/// Puts the entries of a large change back after a restore, unless they are there.
+pub async fn write_rows_again(transaction: &DatabaseTransaction, rows: Vec<LogRow>) -> Result<(), DbErr> {
+    let Some(last) = rows.last() else { return Ok(()) };
+    if change_log::Entity::find_by_id(&last.id).fetch_optional(transaction).await?.is_some() {
+        return Ok(());
+    }
+    write_rows(transaction, rows).await
 }
 
 async fn count_in_trail(transaction: &DatabaseTransaction, area: &str, who: &str, count: usize) -> Result<(), DbErr> {

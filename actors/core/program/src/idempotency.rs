@@ -1,11 +1,10 @@
 //! Stores the keys of [`web::idempotency`]: with their answers, or within the change that a request makes.
 
-use db::trail::{self, Redo, TrailAction};
-use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
 use db::database::Database;
 use db::secrets::SealingKey;
+use db::trail::{self, Redo, TrailAction};
 use db::{Executor, QueryExt, SelectExt};
 use domain::validation::ValidationError;
 use domain::validation_error;
@@ -14,6 +13,7 @@ use migrations::shared::request_key::{ActiveModel, Column, Entity, Model};
 use runtime::clock::Clock;
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, Set, Value};
+use serde::{Deserialize, Serialize};
 use web::http_error::HttpError;
 use web::idempotency::{AnswerStore, KeptAnswer, KeyState, KeyedRequest};
 
@@ -39,32 +39,47 @@ pub async fn once<E: From<DbErr> + From<ValidationError>>(
     }
     let subject = work.await?;
     set(transaction, request, Column::Subject, subject.into()).await?;
-    let expires_ms = clock.now_ms() + request.kept_for.num_milliseconds();
-    let used =
-        UsedKey { id: row_id(request), fingerprint: request.fingerprint.simple().to_string(), expires_ms, subject };
-    trail::write(transaction, &TrailAction::unlisted(Redo::step(REDO, &used))).await?;
+    note_in_trail(transaction, clock, request, Some(subject)).await?;
     Ok(subject)
 }
 
-/// The trail keeps this, because a restore brings back what the key's request has made.
+/// The trail keeps this, because a restore brings back what the key's request has made. It lacks the answer, which
+/// would claim too much if the request was lost. So a repeat of a request without a subject is refused as unanswered.
 #[derive(Serialize, Deserialize)]
 struct UsedKey {
     id: String,
     fingerprint: String,
+    claimed_ms: i64,
     expires_ms: i64,
-    subject: i64,
+    subject: Option<i64>,
+}
+
+async fn note_in_trail(
+    transaction: &DatabaseTransaction,
+    clock: &Clock,
+    request: &KeyedRequest,
+    subject: Option<i64>,
+) -> Result<(), DbErr> {
+    let claimed_ms = clock.now_ms();
+    let used = UsedKey {
+        id: row_id(request),
+        fingerprint: request.fingerprint.simple().to_string(),
+        claimed_ms,
+        expires_ms: claimed_ms + request.kept_for.num_milliseconds(),
+        subject,
+    };
+    trail::write(transaction, &TrailAction::unlisted(Redo::step(REDO, &used))).await.map(drop)
 }
 
 pub(crate) fn take_part_in_restores(context: &NodeContext) {
     let writer = context.database.writer.clone();
-    let clock = context.clock.clone();
     context.restore_steps.redo(REDO, async move |used: UsedKey| {
         let row = ActiveModel {
             id: Set(used.id),
             fingerprint: Set(used.fingerprint),
-            claimed_ms: Set(clock.now_ms()),
+            claimed_ms: Set(used.claimed_ms),
             expires_ms: Set(used.expires_ms),
-            subject: Set(Some(used.subject)),
+            subject: Set(used.subject),
             answer: Set(None),
         };
         Entity::insert(row).on_conflict(db::keep_existing()).execute(&writer).await?;
@@ -132,13 +147,17 @@ impl StoredAnswers {
     }
 
     async fn store(&self, request: &KeyedRequest, answer: Option<KeptAnswer>) -> Result<(), DbErr> {
-        let writer = &self.database.writer;
         let Some(answer) = answer else {
             let unanswered = Entity::delete_by_id(row_id(request)).filter(Column::Answer.is_null());
-            return unanswered.execute(writer).await.map(drop);
+            return unanswered.execute(&self.database.writer).await.map(drop);
         };
         let sealed = SealingKey::of_secret(&request.key).seal(PURPOSE, &answer);
-        set(writer, request, Column::Answer, sealed.into()).await
+        let transaction = self.database.begin().await?;
+        set(&transaction, request, Column::Answer, sealed.into()).await?;
+        if request.outlives_restores {
+            note_in_trail(&transaction, &self.clock, request, None).await?;
+        }
+        transaction.commit().await
     }
 }
 

@@ -241,3 +241,9 @@ pub async fn is_waiting(db: &dyn Executor, kind: &str) -> Result<bool, DbErr> {
     let select = "SELECT id FROM trail_action WHERE outcome = 'waiting' AND redo_kind = $1 LIMIT 1";
     Ok(db::sql(select, [kind.into()]).fetch_value::<String>(db).await?.is_some())
 }
+
+/// Counts the waiting actions of this kind that were noted by [`trail::Redo::step`], with the one that is being redone.
+pub async fn count_waiting_steps(db: &dyn Executor, kind: &str) -> Result<i64, DbErr> {
+    let select = "SELECT COUNT(*) FROM trail_action WHERE outcome = 'waiting' AND redo_kind = $1 AND redo_key IS NULL";
+    Ok(db::sql(select, [kind.into()]).fetch_value(db).await?.unwrap_or(0))
+}

@@ -15,7 +15,7 @@ pub struct ListArea {
     pub name: &'static str,
     /// It is the key of a text of the list's feature.
     pub title: &'static str,
-    /// With the parameter `id`, this page shows one entry.
+    /// It is the address of the list's page. Add the parameter `id` to open one entry there.
     pub href: &'static str,
     /// Readers of the area need this right.
     pub right: Right,

@@ -175,10 +175,9 @@ impl PreviousRows {
         if rows.len() > LISTED_MAX {
             return changes::write_together(transaction, author, at_ms, entries, redo_batch(dataset, &rows)).await;
         }
-        for (row, entry) in rows.into_iter().zip(entries) {
-            changes::write_together(transaction, author, at_ms, vec![entry], redo(dataset, row.key, row.after)).await?;
-        }
-        Ok(())
+        let redone = |(row, entry): (RowBodies<'_>, LoggedChange)| entry.redone_by(redo(dataset, row.key, row.after));
+        let entries = Vec::from_iter(rows.into_iter().zip(entries).map(redone));
+        changes::write(transaction, author, at_ms, entries).await
     }
 }
 

@@ -1,9 +1,9 @@
 //! The page of printers, screens and routes, with a test print.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use actix_web::web::Query;
-use db::changes::{self, LoggedChange};
+use db::changes::{self, LoggedChange, RecordsBySubject};
 use db::trail::Redo;
 use domain::validation::ValidationError;
 use domain::validation_error;
@@ -182,7 +182,7 @@ async fn save(page: PrintersPage, form_data: FormData) -> HttpResult {
 }
 
 /// Returns each outlet with its routes, by its name.
-fn logged_outlets(l10n: &Localizer, routing: &Routing) -> BTreeMap<String, Value> {
+fn logged_outlets(l10n: &Localizer, routing: &Routing) -> RecordsBySubject {
     let logged = |outlet: &Outlet| {
         let routes = routing.routes.iter().filter(|route| route.outlet == outlet.name);
         let mut row = outlet_row(outlet);
@@ -197,11 +197,7 @@ async fn log(page: &PrintersPage, before: &Routing, after: &Routing) -> Result<(
     let Some(database) = &page.log else { return Ok(()) };
     let old = logged_outlets(&page.l10n, before);
     let new = logged_outlets(&page.l10n, after);
-    let change = |name: &String| {
-        let [old, new] = [&old, &new].map(|outlets| outlets.get(name).unwrap_or(&Value::Null));
-        LoggedChange::between(LOG_AREA.name, name, old, new)
-    };
-    let changes = BTreeSet::from_iter(old.keys().chain(new.keys())).into_iter().map(change).collect();
+    let changes = LoggedChange::between_lists(LOG_AREA.name, &old, &new);
     let redo = Redo::of_record(ROUTING_REDO, "", after);
     let transaction = database.begin().await?;
     changes::write_together(&transaction, &page.principal.name, page.clock.now_ms(), changes, redo).await?;

@@ -1,9 +1,7 @@
 //! Words a change of the menu for the log of changes, with an entry for each dish, group and modifier that differs.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use db::Executor;
-use db::changes::LoggedChange;
+use db::changes::{LoggedChange, RecordsBySubject};
 use domain::item::Item;
 use link::datasets::read;
 use messages::v1::catalogue::ITEMS;
@@ -15,10 +13,7 @@ use crate::setup::{ALL_ITEMS, MenuContent, MenuEntry, RestaurantSetup};
 
 pub(super) const AREA: &str = "menu";
 
-/// The key is the subject in the log.
-type Records = BTreeMap<String, Value>;
-
-fn entry_records(entries: &[MenuEntry]) -> Records {
+fn entry_records(entries: &[MenuEntry]) -> RecordsBySubject {
     let record = |entry: &MenuEntry| {
         let mut fields = json!(entry);
         fields["what"] = Value::Null;
@@ -27,8 +22,8 @@ fn entry_records(entries: &[MenuEntry]) -> Records {
     entries.iter().map(record).collect()
 }
 
-fn modifier_records(content: &MenuContent) -> Records {
-    let mut records = Records::new();
+fn modifier_records(content: &MenuContent) -> RecordsBySubject {
+    let mut records = RecordsBySubject::new();
     for group in &content.groups {
         let names = Vec::from_iter(group.modifiers.iter().map(|modifier| &modifier.name));
         records.insert(
@@ -44,46 +39,43 @@ fn modifier_records(content: &MenuContent) -> Records {
     records
 }
 
-fn override_records(store: &str, row: &StoreMenuRow) -> Records {
-    let mut records = Records::from([(store.to_owned(), json!({ "has_own_menu": row.has_own_menu() }))]);
+fn override_records(store: &str, row: &StoreMenuRow) -> RecordsBySubject {
+    let mut records = RecordsBySubject::from([(store.to_owned(), json!({ "has_own_menu": row.has_own_menu() }))]);
     for own in &row.overrides.modifiers {
         records.insert(format!("{}: {}", own.group, own.name), json!({ "price": own.price, "is_off": own.is_off }));
     }
     records
 }
 
-fn differences(before: &Records, after: &Records) -> Vec<LoggedChange> {
-    let mut changes = Vec::new();
-    for subject in BTreeSet::from_iter(before.keys().chain(after.keys())) {
-        let old = before.get(subject).unwrap_or(&Value::Null);
-        let new = after.get(subject).unwrap_or(&Value::Null);
-        if old != new {
-            changes.push(LoggedChange::between(AREA, subject, old, new));
-        }
-    }
-    changes
-}
-
 pub(super) fn of_chain(before: &MenuContent, after: &MenuContent) -> Vec<LoggedChange> {
-    let mut changes = differences(&entry_records(&before.entries), &entry_records(&after.entries));
+    let mut changes =
+        LoggedChange::between_lists(AREA, &entry_records(&before.entries), &entry_records(&after.entries));
     if changes.is_empty() {
         let sequence = |content: &MenuContent| json!({ "sequence": Vec::from_iter(content.entries.iter().map(|entry| &entry.what)) });
         changes.push(LoggedChange::between(AREA, ALL_ITEMS, &sequence(before), &sequence(after)));
     }
-    changes.extend(differences(&modifier_records(before), &modifier_records(after)));
+    changes.extend(LoggedChange::between_lists(AREA, &modifier_records(before), &modifier_records(after)));
     changes
 }
 
 pub(super) fn of_store(store: &str, before: &StoreMenuRow, after: &StoreMenuRow) -> Vec<LoggedChange> {
-    let mut changes = differences(&entry_records(&before.overrides.entries), &entry_records(&after.overrides.entries));
-    changes.extend(differences(&override_records(store, before), &override_records(store, after)));
+    let mut changes = LoggedChange::between_lists(
+        AREA,
+        &entry_records(&before.overrides.entries),
+        &entry_records(&after.overrides.entries),
+    );
+    changes.extend(LoggedChange::between_lists(
+        AREA,
+        &override_records(store, before),
+        &override_records(store, after),
+    ));
     for change in &mut changes {
         change.store = store.to_owned();
     }
     changes
 }
 
-fn room_records(setup: &RestaurantSetup) -> Records {
+fn room_records(setup: &RestaurantSetup) -> RecordsBySubject {
     let rooms = setup.rooms.iter().map(|room| (room.name.clone(), json!({ "tables": room.tables })));
     let service = json!({ "service": setup.service, "service_scope": setup.service_scope });
     rooms.chain([("%".to_owned(), service)]).collect()
@@ -92,7 +84,7 @@ fn room_records(setup: &RestaurantSetup) -> Records {
 /// Words a change of a store's own menu, its rooms or its service charge.
 pub(crate) fn of_setup(store: &str, before: &RestaurantSetup, after: &RestaurantSetup) -> Vec<LoggedChange> {
     let mut changes = of_chain(&before.own_menu(), &after.own_menu());
-    changes.extend(differences(&room_records(before), &room_records(after)));
+    changes.extend(LoggedChange::between_lists(AREA, &room_records(before), &room_records(after)));
     for change in &mut changes {
         change.store = store.to_owned();
     }

@@ -14,7 +14,7 @@ const PLAIN_LINES_MAX: usize = 5_000;
 /// This condition in SQL holds for every body that has a place, and for all compressed ones.
 pub(super) const MAY_HAVE_PLACE: &str = r#"body NOT LIKE '%"place":"",%'"#;
 
-pub(super) fn encode(document: &StockDocument) -> Result<String, DbErr> {
+pub(crate) fn encode(document: &StockDocument) -> Result<String, DbErr> {
     if document.lines.len() <= PLAIN_LINES_MAX {
         return Ok(to_json(document));
     }
@@ -29,7 +29,7 @@ fn compress(document: &StockDocument) -> std::io::Result<Vec<u8>> {
     writer.into_inner()?.finish()
 }
 
-pub(super) fn decode(body: &str) -> Result<StockDocument, DbErr> {
+pub(crate) fn decode(body: &str) -> Result<StockDocument, DbErr> {
     if body.starts_with('{') {
         return from_json(body);
     }

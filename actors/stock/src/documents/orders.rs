@@ -80,7 +80,7 @@ pub(crate) async fn note_rest(
     note(change, order.id, who, action_of(rest), delivery.clone()).await?;
     store(change, order).await?;
     let redo = recovery::redo(who, StockStep::RestDecided { order: order.id, rest, delivery });
-    list_in_trail(change, who, "saved", order, Some(redo)).await
+    list_in_trail(change, who, "saved", order, redo).await
 }
 
 impl Stock {

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use db::Executor;
-use db::trail::{self, TrailAction};
+use db::trail::{self, Redo, TrailAction};
 use domain::quantity::Quantity;
 use sea_orm::DbErr;
 use serde::{Deserialize, Serialize};
 
-use super::StockStep;
+use super::{NotedStep, REDO};
 use crate::documents::places::PlaceChange;
 use crate::offers::OfferTerms;
 use crate::rules::recipe::Recipe;
@@ -54,7 +54,7 @@ impl Stock {
             return Ok(());
         }
         let action = TrailAction::new(crate::RECOVERY.area, "saved", &step.subject()).by(&self.author);
-        trail::write(db, &action.redone_by(super::redo(&self.author, StockStep::Setup(step)))).await.map(drop)
+        trail::write(db, &action.redone_by(Redo::step(REDO, &NotedStep::Setup(step)))).await.map(drop)
     }
 
     pub(super) async fn redo_setup(&self, step: SetupStep) -> Result<(), StockError> {

@@ -1,11 +1,11 @@
 //! The head office's side: it tells tills and stores their stock, and takes the deliveries that have waited.
 
-use db::trail::{self, TrailAction};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use db::lookup::KeyedSelect;
+use db::trail::{self, TrailAction};
 use db::{Executor, QueryExt, incidents};
 use domain::ids::StoreId;
 use domain::quantity::Quantity;
@@ -226,14 +226,18 @@ impl Stock {
         }
 
         let document = make_document(&change).await?;
-        let insert = "INSERT INTO stock_taken_delivery (store, id, document) VALUES ($1, $2, $3)";
-        db::sql(insert, values![store.as_str(), id, document]).execute(&change.transaction).await?;
+        note_taken(&change, store.as_str(), id, document).await?;
         if change.lists_in_trail {
             let taken = StockStep::Taken { store: store.to_string(), id: id.to_owned(), document };
             trail::write(&change.transaction, &TrailAction::unlisted(recovery::redo("", taken))).await?;
         }
         Ok(change.transaction.commit().await?)
     }
+}
+
+pub(crate) async fn note_taken(change: &StockTransaction, store: &str, id: &str, document: i64) -> Result<(), DbErr> {
+    let insert = "INSERT INTO stock_taken_delivery (store, id, document) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING";
+    db::sql(insert, values![store, id, document]).execute(&change.transaction).await.map(drop)
 }
 
 async fn report_unposted(

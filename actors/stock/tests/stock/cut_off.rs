@@ -5,15 +5,17 @@ use db::scratch;
 use domain::ids::ItemCode;
 use domain::item::Item;
 use domain::money::Money;
-use domain::stock::document::DocumentState;
-use domain::stock::document::StockDocumentKind;
+use domain::stock::document::{DocumentLine, DocumentState, StockDocument, StockDocumentKind};
 use domain::vat::VatRate;
-use sandbox::books::{add_items, document, supplier};
+use runtime::clock::Clock;
+use sandbox::books::{Books, add_items, document, pieces, receipt, supplier};
 use sandbox::management::{between, office, shows, status};
 use sandbox::shop::Shop;
 use sandbox::stock_room::{at, enter, open};
 use sandbox::visitor::Visitor;
 use sandbox::{in_system, until};
+use stock::Stock;
+use stock::rules::recipe::Recipe;
 
 use crate::stock::drafts::cells;
 use crate::stock::restores::{BackedUpServer, ServerBackup};
@@ -292,6 +294,58 @@ fn a_copy_follows_a_long_document_and_starts_over_once_its_revisions_are_gone() 
         scratch::run(&office(&mut shop).writer, overwrite, []).await.expect("overwritten");
         set_line(&mut shop, true).await;
         copied(&mut shop, &format!("{} AND {}", pieces_in_all(1_121), in_pass(2))).await;
+        shop.close().await;
+    });
+}
+
+async fn restore_office(shop: &mut Shop, backup: ServerBackup) {
+    backup.restore(shop).await;
+    let admin = shop.visitor("admin").await;
+    let is_done = async || admin.json("/api/v1/backups").await["restores"][0]["is_redoing"] == false;
+    until("the restore has ended", async || is_done().await.then_some(())).await;
+    assert_eq!(admin.json("/api/v1/backups/undone?outcome=lost").await["actions"], serde_json::json!([]));
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_recipe_that_comes_back_after_its_sales_takes_their_ingredients() {
+    in_system(async {
+        let (mut shop, _) = open_on_files().await;
+        let database = office(&mut shop);
+        let clock = Clock::by_hand(at("09:00"));
+        let books = Books { stock: Stock::new(database.clone(), clock.clone()), database, clock };
+        books.enter(document(StockDocumentKind::Delivery, "S1", at("09:00"), &[("MILK", 10, "1.00")])).await;
+        let sold = [("BAG".to_owned(), pieces(3), Money::from_minor(100))];
+        books.take(&[receipt(("S1", 9, 1), at("12:00"), false, &sold)]).await;
+        books.stock.catch_up().await.expect("it is posted");
+
+        let backup = ServerBackup::take(&mut shop, BackedUpServer::HeadOffice).await;
+        let recipe = Recipe { is_made_to_order: true, yields: pieces(1), parts: vec![("MILK".to_owned(), pieces(2))] };
+        books.stock.put_recipe("BAG", recipe).await.expect("it holds from 09:00");
+        drop(books);
+        restore_office(&mut shop, backup).await;
+
+        let held = "SELECT item, quantity FROM stock_balance WHERE quantity <> 0";
+        let held = scratch::rows::<(String, i64)>(&office(&mut shop).reader, held, []).await.expect("balances");
+        assert_eq!(held, [("MILK".to_owned(), 4_000)]);
+        shop.close().await;
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_document_of_thirty_thousand_lines_comes_back() {
+    in_system(async {
+        let (mut shop, _) = open_on_files().await;
+        let backup = ServerBackup::take(&mut shop, BackedUpServer::HeadOffice).await;
+        let line = |number: i64| DocumentLine::new(format!("{:013}", number * 7_919), pieces(number % 97));
+        let lines = (1..=30_000).map(line).collect();
+        let count = StockDocument { lines, ..StockDocument::new(StockDocumentKind::Count, "S1") };
+        let saved = shop.chain().hq().expect("it runs").stock().save("test", count).await.expect("a draft");
+
+        restore_office(&mut shop, backup).await;
+        let back = shop.chain().hq().expect("it runs").stock().document(saved.id).await.expect("it is back");
+        assert!(back == saved);
         shop.close().await;
     });
 }

@@ -1,7 +1,7 @@
 //! Names a list of records, and tells the log of changes, the trail and the webhooks when one of them changes.
 
 use db::changes::{self, LoggedChange};
-use db::trail::{self, Redo, TrailAction};
+use db::trail::Redo;
 use sea_orm::{DatabaseTransaction, DbErr};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -104,10 +104,6 @@ impl RecordList {
         events.publish(transaction, &[event]).await?;
 
         let redo = Redo::of_record(self.name, &state.id, &state);
-        if logged.is_empty() {
-            // Only what `describe` hides has changed.
-            return trail::write(transaction, &TrailAction::unlisted(redo)).await.map(drop);
-        }
         let comes_back = !self.gives_access || !before.is_null();
         logged.redo = comes_back.then_some(redo);
         changes::write(transaction, author.who, author.at_ms, [logged]).await

@@ -37,10 +37,21 @@ impl RecordStore {
 
     /// Also makes the server watch the list's secrets, and redo its changes after a restore.
     pub fn of(context: &NodeContext, list: RecordList) -> RecordStore {
+        let store = RecordStore::redone_by_caller(context, list);
+        let restored = store.clone();
+        context.restore_steps.redo(list.name, async move |state| {
+            let mut list = restored.open().await?;
+            let outcome = list.redo(state);
+            list.commit().await?;
+            Ok(outcome)
+        });
+        store
+    }
+
+    /// Does the same for a list whose own step of a restore calls [`OpenList::redo`], and changes more with it.
+    pub fn redone_by_caller(context: &NodeContext, list: RecordList) -> RecordStore {
         let store = RecordStore::new(list, context.database.clone(), context.secrets.clone());
         context.secrets.watch(store.setting());
-        let restored = store.clone();
-        context.restore_steps.redo(list.name, async move |state| Ok(restored.redo(state).await?));
         store.publishing_to(context.events.clone())
     }
 
@@ -67,17 +78,6 @@ impl RecordStore {
         let records = self.secrets.read_for_update(&transaction, self.setting()).await?;
         Ok(OpenList { store: self, transaction, records })
     }
-
-    /// [`RecordStore::of`] registers this. A list that must do more registers a step of its own afterwards.
-    pub async fn redo(&self, state: RecordState) -> Result<RedoOutcome, DbErr> {
-        let mut list = self.open().await?;
-        let is_new = !state.stored.is_null() && !list.records.contains_key(&state.id);
-        if is_new && self.list.gives_access {
-            return Ok(RedoOutcome::Lost);
-        }
-        list.replace(&state.id, state.stored);
-        list.commit().await.map(|()| RedoOutcome::Done)
-    }
 }
 
 impl OpenList<'_> {
@@ -97,6 +97,16 @@ impl OpenList<'_> {
         let before = self.replace(id, record.clone());
         let change = RecordChange { author, before: &before, after: &record, state };
         store.list.announce(&self.transaction, &store.events, change).await
+    }
+
+    /// Brings a record back after a restore, without a new entry in the log.
+    pub fn redo(&mut self, state: RecordState) -> RedoOutcome {
+        let is_new = !state.stored.is_null() && !self.records.contains_key(&state.id);
+        if is_new && self.store.list.gives_access {
+            return RedoOutcome::Lost;
+        }
+        self.replace(&state.id, state.stored);
+        RedoOutcome::Done
     }
 
     /// Returns what the id had before.
