@@ -99,3 +99,21 @@ fn lists_of_settings_have_one_store() {
     let keeps_list = |line: &Line| has_word(&line.code, "read_for_update");
     none(outside(&homes, keeps_list, "keeps a list by itself; use `program::records`"));
 }
+
+#[test]
+fn the_fields_of_a_form_are_those_of_a_struct() {
+    let reads_by_literal = |line: &Line| {
+        ["text(", "texts("].into_iter().flat_map(|call| line.text.match_indices(call)).any(|(at, call)| {
+            let is_own_word = !line.text[..at].ends_with(|last: char| last.is_alphanumeric() || "_.".contains(last));
+            let mut arguments = line.text[at + call.len()..].split([',', ')']).map(str::trim);
+            let is_form = arguments
+                .next()
+                .is_some_and(|first| ["form", "sent", "pairs", "query"].iter().any(|word| first.contains(word)));
+            is_own_word
+                && is_form
+                && arguments.next().is_some_and(|name| name.starts_with('"') || name.ends_with("ACTION"))
+        })
+    };
+    let homes = ["actors/core/web/", "actors/core/program/src/recovery.rs"];
+    none(outside(&homes, reads_by_literal, "reads a field by its name; make it a field of a `Lenient` struct"));
+}

@@ -13,12 +13,14 @@ use actix_web::HttpResponse;
 use actix_web::http::header::CACHE_CONTROL;
 use actix_web::web::Query;
 use chrono::NaiveDate;
-use serde::Deserialize;
+use domain::word::word_of;
+use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 use web::address::escaped;
 use web::body::FormBody;
 use web::components::{PageLink, StatusTone};
 use web::contributions::{Contribution, ContributionResult, InboxEntry, PageTopic};
+use web::forms::lenient::ActionForm;
 use web::forms::picker::STORE_OPTIONS;
 use web::forms::{self, Field, FieldKind, Form, FormData, button};
 use web::http_error::{HttpError, HttpResult};
@@ -258,27 +260,40 @@ fn period(page: &ExchangePage, form_data: &FormData) -> Result<ExportPeriod, Htt
     Ok(ExportPeriod { stores: store.into_iter().collect(), ..ExportPeriod::days(from, to) })
 }
 
-async fn act(page: ExchangePage, query: Query<PartnerQuery>, FormBody(form_data): FormBody<FormData>) -> HttpResult {
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum JournalAction {
+    Run,
+    Resend,
+    Skip,
+    #[serde(other)]
+    Unknown,
+}
+
+async fn act(
+    page: ExchangePage,
+    query: Query<PartnerQuery>,
+    FormBody(form): FormBody<ActionForm<JournalAction>>,
+) -> HttpResult {
     let partner = &query.partner(&page)?;
-    let action = forms::text(&form_data, forms::ACTION);
-    match perform(&page, partner, action, query.number, &form_data).await {
-        Ok(()) => Ok(redirect(&format!("{}&done={action}", address(JOURNAL, partner)))),
-        Err(refusal) => render_journal(&page, &query, Flash::refused(refusal, form_data.clone())).await,
+
+    match perform(&page, partner, query.number, &form).await {
+        Ok(()) => Ok(redirect(&format!("{}&done={}", address(JOURNAL, partner), word_of(&form.action)))),
+        Err(refusal) => render_journal(&page, &query, Flash::refused(refusal, form.pairs)).await,
     }
 }
 
 async fn perform(
     page: &ExchangePage,
     partner: &Partner,
-    action: &str,
     entry_number: i64,
-    form_data: &FormData,
+    form: &ActionForm<JournalAction>,
 ) -> Result<(), HttpError> {
-    let result = match action {
-        "run" => partner.run_now().await,
-        "resend" => partner.resend(&period(page, form_data)?, &page.principal.name).await,
-        "skip" => partner.skip(entry_number, &page.principal.name).await,
-        _ => return Err(HttpError::no_such_page()),
+    let result = match form.action {
+        JournalAction::Run => partner.run_now().await,
+        JournalAction::Resend => partner.resend(&period(page, &form.pairs)?, &page.principal.name).await,
+        JournalAction::Skip => partner.skip(entry_number, &page.principal.name).await,
+        JournalAction::Unknown => return Err(HttpError::no_such_page()),
     };
     result.map_err(|error| {
         let message = page.l10n.tr_with("exchange-refused", [("reason", format!("{error:#}").into())]);

@@ -29,9 +29,8 @@ use futures_util::future::BoxFuture;
 use program::recovery::TrailWriter;
 use runtime::clock::Clock;
 use serde::Deserialize;
-use sheets::cell::plain_amount;
 use web::forms::picker::CUSTOMER_OPTIONS;
-use web::forms::{Choice, Field, FieldKind, FormData, text};
+use web::forms::{Choice, Field, FieldKind};
 use web::http_error::{HttpError, HttpResult};
 use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
@@ -230,18 +229,8 @@ fn customer_path(owner: u64) -> String {
     format!("{PATH}/{owner}")
 }
 
-/// What was typed into a field, if anything was.
-fn field_value<'f>(sent: &'f FormData, name: &str) -> Option<&'f str> {
-    filled(text(sent, name))
-}
-
 fn filled(text: &str) -> Option<&str> {
     (!text.is_empty()).then_some(text)
-}
-
-/// An amount as the rules read it: people may write a comma.
-fn typed_amount(sent: &FormData, name: &str) -> String {
-    plain_amount(text(sent, name))
 }
 
 fn field(l10n: &Localizer, name: &str, label: &str, kind: FieldKind) -> Field {

@@ -37,13 +37,13 @@ pub(crate) async fn page(page: ReceiptsPage, Query(query): Query<Lenient<Receipt
             return Ok(redirect(&address));
         }
         let error = validation_error!("number", "bad-receipt", given = excerpt(&query.number));
-        return render_refusal(&page, &query.pairs, &error).await;
+        return render_refusal(&page, &query, &error).await;
     }
 
     let latest_day = page.clock.of_every_zone().iter().map(|clock| clock.now().date_naive()).max().unwrap_or_default();
     let ReceiptSearch { mut filter, start } = match query.validate(latest_day) {
         Ok(search) => search,
-        Err(error) => return render_refusal(&page, &query.pairs, &error).await,
+        Err(error) => return render_refusal(&page, &query, &error).await,
     };
     query.resolve_names(&page.reader, &page.principal.stores, &mut filter).await.map_err(HttpError::internal)?;
 
@@ -54,7 +54,7 @@ pub(crate) async fn page(page: ReceiptsPage, Query(query): Query<Lenient<Receipt
 
     // The form of a large chain takes milliseconds, which the search spends waiting for the database.
     let searching = search(&page.reader, &filter, start, PAGE_BUDGET);
-    let building_form = form_section(&page, &query.pairs, Some(filter.from));
+    let building_form = form_section(&page, &query, Some(filter.from));
     let (results, form) = try_join(searching, building_form).await.map_err(HttpError::internal)?;
     let table = results_table(&page, &results.receipts).await.map_err(HttpError::internal)?;
     let sections = vec![
@@ -73,7 +73,11 @@ async fn respond_with_file(page: &ReceiptsPage, format: &str, results: &SearchRe
     export::respond_off_thread("receipts", format.to_owned(), table).await
 }
 
-async fn render_refusal(page: &ReceiptsPage, typed: &FormData, error: &ValidationError) -> HttpResult {
+async fn render_refusal(
+    page: &ReceiptsPage,
+    typed: &Lenient<ReceiptSearchQuery>,
+    error: &ValidationError,
+) -> HttpResult {
     let l10n = &page.l10n;
     let arguments = [("field", label(l10n, &error.field).into()), ("why", explain(l10n, error).into())];
     let flash = Flash::refused(HttpError::bad_request(l10n.tr_with("form-field", arguments)), FormData::new());
@@ -90,10 +94,14 @@ async fn find_address(page: &ReceiptsPage, number: &str) -> Result<Option<String
 }
 
 /// `first_day` shows how far back a search has gone, even if no day was typed.
-async fn form_section(page: &ReceiptsPage, typed: &FormData, first_day: Option<NaiveDate>) -> Result<Section, DbErr> {
+async fn form_section(
+    page: &ReceiptsPage,
+    typed: &Lenient<ReceiptSearchQuery>,
+    first_day: Option<NaiveDate>,
+) -> Result<Section, DbErr> {
     let l10n = &page.l10n;
     let field = |name: &str, kind| {
-        let field = Field::new(name, label(l10n, name), kind).optional().with(text(typed, name));
+        let field = Field::new(name, label(l10n, name), kind).optional().with(text(&typed.pairs, name));
         match l10n.find(&format!("help-{name}")) {
             Some(help) => field.help(help),
             None => field,
@@ -105,7 +113,7 @@ async fn form_section(page: &ReceiptsPage, typed: &FormData, first_day: Option<N
         field(name, FieldKind::Choice(choices))
     };
 
-    let chosen_store = text(typed, "store");
+    let chosen_store = typed.store.as_str();
     let mut stores: Vec<String> = trade::stores::all(&page.reader).await?.iter().map(ToString::to_string).collect();
     stores.retain(|store| page.principal.stores.has(store));
     let stores = store_choices(&page.site.directory(), stores, &[chosen_store]);
@@ -126,14 +134,14 @@ async fn form_section(page: &ReceiptsPage, typed: &FormData, first_day: Option<N
     fields.push(choice_field("kind", "any", kinds.into()));
     fields.push(choice_field("tender", "any", tenders.collect()));
     fields.extend(["card", "customer", "number"].map(text_field));
-    fields.extend(RARE_FIELDS.into_iter().filter(|name| !text(typed, name).is_empty()).map(text_field));
+    fields.extend(RARE_FIELDS.into_iter().filter(|name| !text(&typed.pairs, name).is_empty()).map(text_field));
 
     let mut section = Section::new(l10n.tr("menu-receipts"));
     let today = page.clock.of_store(chosen_store).today();
     for (label, day) in [("day-today", today), ("day-yesterday", today - Days::new(1))] {
         let day = day.to_string();
         let address = with_query(PATH, [("from", day.as_str()), ("to", &day), ("store", chosen_store)]);
-        section.switch.push((l10n.tr(label), address, text(typed, "from") == day && text(typed, "to") == day));
+        section.switch.push((l10n.tr(label), address, typed.from == day && typed.to == day));
     }
     section.filter = Some(Form::get(PATH, fields, l10n.tr("find")));
     Ok(section)

@@ -33,8 +33,8 @@ pub(crate) struct ReceiptSearchQuery {
     /// A format asks for a file in place of the page.
     pub(crate) format: String,
     pub(crate) store: String,
-    from: String,
-    to: String,
+    pub(crate) from: String,
+    pub(crate) to: String,
     time: String,
     hour: String,
     till: String,

@@ -8,8 +8,10 @@ mod sales;
 mod setup;
 mod stop_list;
 
+use serde::Deserialize;
 use uuid::Uuid;
-use web::forms::{FormData, text};
+use web::forms::FormData;
+use web::forms::lenient::{self, parsed};
 use web::http_error::HttpError;
 use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
@@ -128,12 +130,18 @@ fn routes() -> Vec<GuardedRoute> {
     routes
 }
 
+#[derive(Deserialize)]
+struct CommandToken {
+    #[serde(deserialize_with = "parsed")]
+    token: Option<Uuid>,
+}
+
 /// Carries out what a form asks. A form with a `token` that is sent twice, by a double tap or a reload over bad Wi-Fi,
 /// is carried out once.
 async fn run<R>(page: &Page<R, RestaurantHandle>, form: &FormData, command: OrderCommand) -> OrderResult {
-    let id = match text(form, "token").parse() {
-        Ok(token) => derived(token, format!("{form:?}")),
-        Err(_) => Uuid::now_v7(),
+    let id = match lenient::read::<CommandToken>(form).token {
+        Some(token) => derived(token, format!("{form:?}")),
+        None => Uuid::now_v7(),
     };
     let request = Request { id, waiter: page.principal.name.clone(), command };
     page.requests.ask(request).await.unwrap_or(Err(OrderError::NoAnswer))

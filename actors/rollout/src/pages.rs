@@ -7,10 +7,12 @@ use std::rc::Rc;
 
 use actix_web::web::Payload;
 use askama::Template;
+use serde::Deserialize;
 use web::body::FormBody;
 use web::components::{PageLink, StatusTone};
 use web::contributions::{Contribution, ContributionResult, InboxEntry, PageTopic};
-use web::forms::{self, ACTION, Field, FieldKind, Form, FormData, button, choice};
+use web::forms::lenient::Lenient;
+use web::forms::{self, Field, FieldKind, Form, FormData, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::live::Fragment;
 use web::menu::{MenuGroup, MenuItem};
@@ -152,35 +154,54 @@ fn plan_fields(l10n: &Localizer, releases: &[SignedManifest]) -> Vec<Field> {
     ]
 }
 
-async fn submit(page: UpgradesPage, FormBody(form): FormBody<FormData>) -> HttpResult {
+#[derive(Deserialize)]
+struct UpgradesForm {
+    #[serde(rename = "do")]
+    action: UpgradeAction,
+    /// It is the version of the release that is to be removed.
+    removed: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum UpgradeAction {
+    Start,
+    Stop,
+    Resume,
+    Skip,
+    Remove,
+    #[serde(other)]
+    Unknown,
+}
+
+async fn submit(page: UpgradesPage, FormBody(form): FormBody<Lenient<UpgradesForm>>) -> HttpResult {
     match carry_out(&page, &form).await {
         Ok(()) => Ok(redirect(PATH)),
-        Err(refusal) => render(&page, Flash::refused(refusal, form)).await,
+        Err(refusal) => render(&page, Flash::refused(refusal, form.pairs)).await,
     }
 }
 
-async fn carry_out(page: &UpgradesPage, form: &FormData) -> Result<(), HttpError> {
+async fn carry_out(page: &UpgradesPage, form: &Lenient<UpgradesForm>) -> Result<(), HttpError> {
     let database = &page.database;
     let directory = page.directory.current();
     let who = &page.principal.name;
-    let done = match forms::text(form, ACTION) {
-        "start" => rollouts::start(database, &directory, who, read_plan(page, form).await?).await,
-        "stop" => rollouts::stop(database, who).await,
-        "resume" => rollouts::resume(database, &directory, who, FailedMachines::Retry).await,
-        "skip" => rollouts::resume(database, &directory, who, FailedMachines::Skip).await,
-        "remove" => match forms::text(form, "removed").parse() {
+    let done = match form.action {
+        UpgradeAction::Start => rollouts::start(database, &directory, who, read_plan(page, &form.pairs).await?).await,
+        UpgradeAction::Stop => rollouts::stop(database, who).await,
+        UpgradeAction::Resume => rollouts::resume(database, &directory, who, FailedMachines::Retry).await,
+        UpgradeAction::Skip => rollouts::resume(database, &directory, who, FailedMachines::Skip).await,
+        UpgradeAction::Remove => match form.removed.parse() {
             Ok(version) => releases::remove(database, who, version).await,
             Err(_) => Err(RolloutError::NoRelease),
         },
-        _ => return Err(HttpError::bad_request(page.tr("refused-form"))),
+        UpgradeAction::Unknown => return Err(HttpError::bad_request(page.tr("refused-form"))),
     };
     done.map_err(|error| refusal(&page.l10n, error))
 }
 
 async fn read_plan(page: &UpgradesPage, form: &FormData) -> Result<RolloutPlan, HttpError> {
     let releases = releases::list(&page.database.reader).await.map_err(HttpError::internal)?;
-    let values = forms::read(&page.l10n, &plan_fields(&page.l10n, &releases), form)?;
-    serde_json::from_value(values.into()).map_err(|_| HttpError::against_rules(page.tr("refused-form")))
+    forms::read_struct(&page.l10n, &plan_fields(&page.l10n, &releases), form)
 }
 
 async fn upload(page: UpgradesPage, file: Payload) -> HttpResult {

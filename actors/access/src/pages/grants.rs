@@ -3,8 +3,9 @@
 use domain::ids::StoreId;
 use messages::v1::business::Directory;
 use serde::{Deserialize, Serialize};
+use web::forms::lenient::Repeated;
 use web::forms::picker::STORE_OPTIONS;
-use web::forms::{Field, FieldKind, FormData, choice, text, texts};
+use web::forms::{Field, FieldKind, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, Section};
 use web::places::store_names;
@@ -15,6 +16,14 @@ use web::texts::{Localizer, NOTHING};
 use super::{AdminPage, ROLES, render};
 
 const NAME_CHARS_MAX: usize = 60;
+
+#[derive(Deserialize)]
+pub(super) struct GrantForm {
+    role: String,
+    /// It has one store on each line.
+    stores: String,
+    rights: Repeated,
+}
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct AccessGrant {
@@ -58,19 +67,19 @@ impl AccessGrant {
         }
     }
 
-    pub(super) fn read(page: &AdminPage, form: &FormData) -> Result<AccessGrant, HttpError> {
+    pub(super) fn read(page: &AdminPage, form: &GrantForm) -> Result<AccessGrant, HttpError> {
         let invalid = |key, value: &str| HttpError::against_rules(page.l10n.tr_with(key, [("given", value.into())]));
-        let role: Role = text(form, "role").parse().map_err(|_| invalid("form-not-choice", text(form, "role")))?;
+        let role: Role = form.role.parse().map_err(|_| invalid("form-not-choice", &form.role))?;
 
         let mut stores = Vec::new();
         if !page.is_store {
             let directory = page.site.directory();
-            for code in text(form, "stores").lines().map(str::trim).filter(|code| !code.is_empty()) {
+            for code in form.stores.lines().map(str::trim).filter(|code| !code.is_empty()) {
                 stores.push(StoreId::new(directory.code_of(code)).map_err(|_| invalid("not-a-store", code))?);
             }
         }
 
-        let ticked: Vec<&str> = texts(form, "rights").collect();
+        let ticked: Vec<&str> = form.rights.iter().map(String::as_str).collect();
         let rights: Vec<_> =
             page.site.rights.of_role(role).map(Right::id).filter(|id| ticked.contains(id)).map(str::to_owned).collect();
         if rights.is_empty() && !ticked.is_empty() {
@@ -121,8 +130,7 @@ pub(super) fn fields(page: &AdminPage, current: Option<Role>, withheld: &[Right]
     fields
 }
 
-pub(super) fn read_name<'a>(l10n: &Localizer, form: &'a FormData) -> Result<&'a str, HttpError> {
-    let name = text(form, "name");
+pub(super) fn read_name<'a>(l10n: &Localizer, name: &'a str) -> Result<&'a str, HttpError> {
     let is_usable = (1..=NAME_CHARS_MAX).contains(&name.chars().count())
         && !name.contains(|letter: char| letter.is_control() || letter == '(');
     if !is_usable {

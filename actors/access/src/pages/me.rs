@@ -1,9 +1,11 @@
 //! One's own account: the password and the second factor. Every change asks for the current password.
 
 use data_encoding::BASE32_NOPAD;
+use serde::Deserialize;
 use web::address::escaped;
 use web::body::FormBody;
-use web::forms::{ACTION, Field, FieldKind, Form, FormData, button, text};
+use web::forms::lenient::{self, Lenient, Untrimmed};
+use web::forms::{Field, FieldKind, Form, FormData, button};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
@@ -20,33 +22,33 @@ use crate::{account_changes, factor_codes};
 
 type OwnAccountPage = Page<KeepOwnAccount, AccessState>;
 
-/// It is not read with `Lenient`, which trims, because passwords may begin or end with a space.
-struct OwnAccountForm<'a> {
-    action: &'a str,
-    current_password: String,
-    new_password: String,
-    repeated_password: String,
-    code: &'a str,
-    secret: Option<Vec<u8>>,
+#[derive(Deserialize)]
+pub(super) struct OwnAccountForm {
+    #[serde(rename = "do")]
+    action: OwnAccountAction,
+    current: Untrimmed,
+    new: Untrimmed,
+    again: Untrimmed,
+    code: String,
+    /// It is the key of a new second factor, in Base32.
+    secret: String,
 }
 
-impl OwnAccountForm<'_> {
-    fn read(form: &FormData) -> OwnAccountForm<'_> {
-        let untrimmed =
-            |field: &str| form.iter().find(|(name, _)| name == field).map(|(_, text)| text.clone()).unwrap_or_default();
-        OwnAccountForm {
-            action: text(form, ACTION),
-            current_password: untrimmed("current"),
-            new_password: untrimmed("new"),
-            repeated_password: untrimmed("again"),
-            code: text(form, "code"),
-            secret: secret_of(form),
-        }
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum OwnAccountAction {
+    RecoveryCodes,
+    FactorOn,
+    FactorOff,
+    Password,
+    #[serde(other)]
+    Unknown,
+}
+
+impl OwnAccountForm {
+    fn secret(&self) -> Option<Vec<u8>> {
+        BASE32_NOPAD.decode(self.secret.as_bytes()).ok().filter(|secret| secret.len() == SECRET_BYTES)
     }
-}
-
-fn secret_of(form: &FormData) -> Option<Vec<u8>> {
-    BASE32_NOPAD.decode(text(form, "secret").as_bytes()).ok().filter(|secret| secret.len() == SECRET_BYTES)
 }
 
 fn password_field(page: &OwnAccountPage, name: &str) -> Field {
@@ -92,7 +94,8 @@ fn active_factor_section(page: &OwnAccountPage) -> Section {
 
 fn factor_setup_section(page: &OwnAccountPage, refused_form: &FormData) -> Section {
     // After a mistyped code the app keeps the key that it has scanned.
-    let secret = secret_of(refused_form).unwrap_or_else(|| rand::random::<[u8; SECRET_BYTES]>().into());
+    let refused: OwnAccountForm = lenient::read(refused_form);
+    let secret = refused.secret().unwrap_or_else(|| rand::random::<[u8; SECRET_BYTES]>().into());
     let key = BASE32_NOPAD.encode(&secret);
     let issuer = escaped(&format!("OpenStore {}", page.site.name));
     let address = format!("otpauth://totp/{issuer}:{}?secret={key}&issuer={issuer}", escaped(&page.principal.name));
@@ -168,36 +171,36 @@ async fn hash_new_password(page: &OwnAccountPage, new: String, repeated: String)
 }
 
 /// Returns the recovery codes, if it has made new ones.
-async fn apply_action(page: &OwnAccountPage, form: OwnAccountForm<'_>) -> Result<Vec<String>, HttpError> {
+async fn apply_action(page: &OwnAccountPage, form: &OwnAccountForm) -> Result<Vec<String>, HttpError> {
     if let Some(note) = kept_elsewhere(page) {
         return Err(HttpError::against_rules(note));
     }
     let name = &page.principal.name;
     page.throttle.attempt(&[name]).map_err(HttpError::from)?;
-    let account = verify_password(page, form.current_password).await?;
+    let account = verify_password(page, form.current.0.clone()).await?;
     let has_factor = second_factor::users(&page.database).await.map_err(HttpError::internal)?.contains(name);
 
     let wrong_code = || HttpError::about_field("code", &page.tr("me-wrong-code"));
     let mut codes = Vec::new();
     let stored = match form.action {
-        "recovery_codes" if has_factor => {
+        OwnAccountAction::RecoveryCodes if has_factor => {
             factor_codes::make_recovery_codes(&page.database, name).await.map(|made| codes = made)
         }
-        "factor_on" if !has_factor => {
-            let secret = form.secret.ok_or_else(wrong_code)?;
-            let last_step = second_factor::step_of(&secret, form.code).ok_or_else(wrong_code)?;
+        OwnAccountAction::FactorOn if !has_factor => {
+            let secret = form.secret().ok_or_else(wrong_code)?;
+            let last_step = second_factor::step_of(&secret, &form.code).ok_or_else(wrong_code)?;
             account_changes::set_second_factor(&page.database, name, name, Some(FactorSecret { secret, last_step }))
                 .await
         }
-        "factor_off" => {
-            if !factor_codes::passes(&page.database, name, form.code).await.map_err(HttpError::internal)? {
+        OwnAccountAction::FactorOff => {
+            if !factor_codes::passes(&page.database, name, &form.code).await.map_err(HttpError::internal)? {
                 return Err(wrong_code());
             }
             account_changes::set_second_factor(&page.database, name, name, None).await
         }
-        "password" => {
+        OwnAccountAction::Password => {
             page.throttle.forgive(&[name]);
-            let password_hash = hash_new_password(page, form.new_password, form.repeated_password).await?;
+            let password_hash = hash_new_password(page, form.new.0.clone(), form.again.0.clone()).await?;
             account_changes::put(&page.database, name, name, Some(Account { password_hash, ..account })).await
         }
         _ => return Err(wrong_code()),
@@ -206,8 +209,8 @@ async fn apply_action(page: &OwnAccountPage, form: OwnAccountForm<'_>) -> Result
     stored.map(|()| codes).map_err(HttpError::internal)
 }
 
-pub(super) async fn change(page: OwnAccountPage, FormBody(form): FormBody<FormData>) -> HttpResult {
-    match apply_action(&page, OwnAccountForm::read(&form)).await {
+pub(super) async fn change(page: OwnAccountPage, FormBody(form): FormBody<Lenient<OwnAccountForm>>) -> HttpResult {
+    match apply_action(&page, &form).await {
         Ok(codes) if codes.is_empty() => Ok(redirect(ME)),
         Ok(codes) => {
             let mut section = Section::new(page.tr("field-recovery-codes")).note(page.tr("me-codes-made"));
@@ -219,6 +222,6 @@ pub(super) async fn change(page: OwnAccountPage, FormBody(form): FormBody<FormDa
                 &PageLayout { sections: vec![section], ..PageLayout::default() },
             )
         }
-        Err(refusal) => render_account(&page, Flash::refused(refusal, form)).await,
+        Err(refusal) => render_account(&page, Flash::refused(refusal, form.pairs)).await,
     }
 }

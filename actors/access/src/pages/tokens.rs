@@ -2,16 +2,18 @@
 
 use migrations::access::api_token;
 use runtime::clock::Clock;
+use serde::Deserialize;
 use serde_json::json;
 use web::authentication::{hash_of, random_token};
 use web::body::FormBody;
-use web::forms::{ACTION, Field, FieldKind, Form, FormData, button, choice, text};
+use web::forms::lenient::{Lenient, parsed};
+use web::forms::{Field, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, Section};
 use web::rights::{KeepOwnAccount, ManageUsers, Right};
 use web::table::{Cell, TableOf};
 
-use super::grants::{self, AccessGrant, role_name};
+use super::grants::{self, AccessGrant, GrantForm, role_name};
 use super::{AdminPage, TOKENS, render};
 use crate::sso::users::is_sso_name;
 use crate::tokens;
@@ -21,6 +23,24 @@ const LIFETIME_DAYS: [i64; 4] = [365, 30, 90, 1_825];
 const TOKENS_MAX: usize = 2_000;
 /// A token that could issue tokens would never expire.
 const WITHHELD_RIGHTS: [Right; 2] = [ManageUsers, KeepOwnAccount];
+
+#[derive(Deserialize)]
+pub(super) struct TokenForm {
+    #[serde(rename = "do")]
+    action: TokenAction,
+    name: String,
+    #[serde(deserialize_with = "parsed")]
+    days: Option<i64>,
+    grant: GrantForm,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum TokenAction {
+    Revoke,
+    #[serde(other)]
+    Issue,
+}
 
 struct TokenRow {
     name: String,
@@ -91,8 +111,8 @@ pub(super) async fn page(page: AdminPage) -> HttpResult {
     render_tokens(&page, Flash::default()).await
 }
 
-async fn revoke(page: &AdminPage, form: &FormData) -> Result<Flash, HttpError> {
-    let name = grants::read_name(&page.l10n, form)?;
+async fn revoke(page: &AdminPage, form: &TokenForm) -> Result<Flash, HttpError> {
+    let name = grants::read_name(&page.l10n, &form.name)?;
     let token =
         load_tokens(page).await?.into_iter().find(|token| token.name == name).ok_or_else(HttpError::no_such_page)?;
     token.grant.require_within(page)?;
@@ -102,8 +122,8 @@ async fn revoke(page: &AdminPage, form: &FormData) -> Result<Flash, HttpError> {
     Ok(Flash::done(Some(page.tr("done"))))
 }
 
-async fn issue(page: &AdminPage, form: &FormData) -> Result<Flash, HttpError> {
-    let name = grants::read_name(&page.l10n, form)?;
+async fn issue(page: &AdminPage, form: &TokenForm) -> Result<Flash, HttpError> {
+    let name = grants::read_name(&page.l10n, &form.name)?;
     // A store knows such a person only for a session, so it could not make the token follow their groups.
     if page.is_store && is_sso_name(&page.principal.name) {
         return Err(HttpError::against_rules(page.tr("token-not-by-sso")));
@@ -116,7 +136,7 @@ async fn issue(page: &AdminPage, form: &FormData) -> Result<Flash, HttpError> {
         return Err(HttpError::conflict(page.tr("tokens-limit")));
     }
 
-    let mut grant = AccessGrant::read(page, form)?;
+    let mut grant = AccessGrant::read(page, &form.grant)?;
     let token = format!("os_{}", random_token());
     let rights = grant.rights(&page.site.rights).filter(|right| !WITHHELD_RIGHTS.contains(right));
     grant.rights = rights.map(|right| right.id().to_owned()).collect();
@@ -124,7 +144,7 @@ async fn issue(page: &AdminPage, form: &FormData) -> Result<Flash, HttpError> {
         return Err(HttpError::against_rules(page.tr("no-right-of-role")));
     }
 
-    let days = text(form, "days").parse().ok().filter(|days| LIFETIME_DAYS.contains(days)).unwrap_or(LIFETIME_DAYS[0]);
+    let days = form.days.filter(|days| LIFETIME_DAYS.contains(days)).unwrap_or(LIFETIME_DAYS[0]);
     let row = api_token::Model {
         name: name.to_owned(),
         hash: hash_of(&token).to_vec(),
@@ -138,11 +158,11 @@ async fn issue(page: &AdminPage, form: &FormData) -> Result<Flash, HttpError> {
     Ok(Flash::done(Some(page.l10n.tr_with("token-is", [("token", token.into())]))))
 }
 
-pub(super) async fn change(page: AdminPage, FormBody(form): FormBody<FormData>) -> HttpResult {
-    let outcome = match text(&form, ACTION) {
-        "revoke" => revoke(&page, &form).await,
-        _ => issue(&page, &form).await,
+pub(super) async fn change(page: AdminPage, FormBody(form): FormBody<Lenient<TokenForm>>) -> HttpResult {
+    let outcome = match form.action {
+        TokenAction::Revoke => revoke(&page, &form).await,
+        TokenAction::Issue => issue(&page, &form).await,
     };
-    let flash = outcome.unwrap_or_else(|refusal| Flash::refused(refusal, form));
+    let flash = outcome.unwrap_or_else(|refusal| Flash::refused(refusal, form.pairs));
     render_tokens(&page, flash).await
 }

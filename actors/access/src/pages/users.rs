@@ -8,13 +8,13 @@ use serde_json::{Value, json};
 use web::address::with_query;
 use web::body::FormBody;
 use web::forms::lenient::{Lenient, parsed};
-use web::forms::{Field, FieldKind, Form, FormData, button};
+use web::forms::{Field, FieldKind, Form, button};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, ROWS_SHOWN, Section, redirect};
 use web::password;
 use web::table::{Cell, TableOf};
 
-use super::grants::{self, AccessGrant, has_all_rights, role_name};
+use super::grants::{self, AccessGrant, GrantForm, has_all_rights, role_name};
 use super::{AdminPage, CHANGES, USER, USERS, render};
 use crate::account_changes::UserChangeError;
 use crate::people::{self, Account, record};
@@ -30,7 +30,6 @@ pub(super) struct UserQuery {
     name: String,
 }
 
-/// [`AccessGrant::read`] reads the role, the stores and the rights.
 #[derive(Deserialize)]
 pub(super) struct UserForm {
     #[serde(rename = "do")]
@@ -38,6 +37,7 @@ pub(super) struct UserForm {
     name: String,
     #[serde(deserialize_with = "parsed")]
     enabled: Option<bool>,
+    grant: GrantForm,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
@@ -192,9 +192,9 @@ pub(super) async fn list(page: AdminPage, query: Query<Lenient<UserSearch>>) -> 
     render_list(&page, &query.search, Flash::default()).await
 }
 
-async fn create_user(page: &AdminPage, form: &FormData) -> Result<Flash, HttpError> {
-    let name = grants::read_name(&page.l10n, form)?;
-    let grant = AccessGrant::read(page, form)?;
+async fn create_user(page: &AdminPage, form: &UserForm) -> Result<Flash, HttpError> {
+    let name = grants::read_name(&page.l10n, &form.name)?;
+    let grant = AccessGrant::read(page, &form.grant)?;
     let GeneratedPassword { password, password_hash } = new_password().await?;
     if people::find(&page.database.reader, name).await.map_err(HttpError::internal)?.is_some() {
         let reason = page.tr("name-taken");
@@ -215,8 +215,8 @@ async fn create_user(page: &AdminPage, form: &FormData) -> Result<Flash, HttpErr
     Ok(password_flash(page, name, password))
 }
 
-pub(super) async fn add(page: AdminPage, FormBody(form): FormBody<FormData>) -> HttpResult {
-    let flash = create_user(&page, &form).await.unwrap_or_else(|refusal| Flash::refused(refusal, form));
+pub(super) async fn add(page: AdminPage, FormBody(form): FormBody<Lenient<UserForm>>) -> HttpResult {
+    let flash = create_user(&page, &form).await.unwrap_or_else(|refusal| Flash::refused(refusal, form.pairs));
     render_list(&page, "", flash).await
 }
 
@@ -304,7 +304,7 @@ async fn apply_action(page: &AdminPage, form: &Lenient<UserForm>) -> Result<Flas
                 return Ok(stale);
             }
             let account = Account { enabled: form.enabled.unwrap_or(false), ..account };
-            put(Some(with_grant(account, &AccessGrant::read(page, &form.pairs)?))).await?;
+            put(Some(with_grant(account, &AccessGrant::read(page, &form.grant)?))).await?;
         }
     }
     Ok(Flash::done(Some(page.tr("done"))))

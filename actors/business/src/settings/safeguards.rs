@@ -47,8 +47,7 @@ pub(super) async fn save(page: OwnerPage, FormBody(sent): FormBody<FormData>) ->
     if let Some(stale) = form(&page).stale(&page.l10n, &sent) {
         return render(&page, stale);
     }
-    let chosen =
-        serde_json::from_value(forms::read(&page.l10n, &fields(&page), &sent)?.into()).map_err(HttpError::internal)?;
+    let chosen = forms::read_struct(&page.l10n, &fields(&page), &sent)?;
     page.records.put_safeguards(&page.principal.name, chosen).await.map_err(HttpError::internal)?;
     Ok(redirect(&format!("{PATH}?saved=true")))
 }

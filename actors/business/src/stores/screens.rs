@@ -3,7 +3,7 @@
 use askama::Template;
 use messages::v1::business::TillRecord;
 use messages::v1::machines::{ScreenRole, TouchSetup};
-use web::forms::{FormData, text};
+use serde::Deserialize;
 use web::http_error::HttpError;
 use web::page::Page;
 use web::rights::OperateTills;
@@ -15,6 +15,14 @@ use crate::devices::{OrderRefused, OutcomeNotice};
 
 pub(super) const PAIR: &str = "pair";
 pub(super) const UNPAIR: &str = "unpair";
+
+#[derive(Deserialize)]
+pub(super) struct ScreenForm {
+    /// It is the role of the screen that is to be paired.
+    role: String,
+    /// It is the id of the screen that is to be revoked.
+    screen: String,
+}
 
 /// Says what has just been done on the card.
 #[derive(Default)]
@@ -84,16 +92,17 @@ impl ScreensCard {
 pub(super) async fn carry_out(
     page: &Page<OperateTills, StoresState>,
     till: &TillRecord,
-    form: &FormData,
+    action: &str,
+    form: &ScreenForm,
 ) -> Result<Result<ScreensChange, OutcomeNotice>, HttpError> {
     let who = &page.principal.name;
     let address = till.address();
-    let done = if text(form, "do") == PAIR {
-        let role = ScreenRole::named(text(form, "role"));
+    let done = if action == PAIR {
+        let role = ScreenRole::named(&form.role);
         let role = role.ok_or_else(|| HttpError::bad_request(page.tr("unknown-action")))?;
         page.chain.pair_screen(&address, role, who).await.map(ScreensChange::CodeMade)
     } else {
-        let id = text(form, "screen");
+        let id = &form.screen;
         page.chain.revoke_screen(&address, id, who).await.map(|()| ScreensChange::Revoked(id.to_owned()))
     };
     let notice = |refused: OrderRefused| OutcomeNotice { is_good: false, text: refused.message(&page.l10n, "screens") };

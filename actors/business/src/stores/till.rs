@@ -59,6 +59,7 @@ pub(super) struct TillRecordForm {
     action: String,
     name: String,
     language: String,
+    screen: screens::ScreenForm,
 }
 
 fn values<R>(page: &Page<R, StoresState>, till: &TillRecord) -> FormData {
@@ -222,7 +223,7 @@ pub(super) async fn submit(
     if [screens::PAIR, screens::UNPAIR].contains(&action) {
         drop(editing);
         let draft = FormDraft { values: current, ..FormDraft::default() };
-        return match screens::carry_out(&page, &till, &form.pairs).await? {
+        return match screens::carry_out(&page, &till, action, &form.screen).await? {
             Ok(change) => render_after(&page, &subject, draft, change).await,
             Err(refusal) => render(&page, &subject, FormDraft { outcome: Some(refusal), ..draft }).await,
         };

@@ -5,11 +5,12 @@ use domain::validation::ValidationError;
 use domain::validation_error;
 use sea_orm::DbErr;
 use uuid::Uuid;
-use web::forms::{self, FormData};
+use web::forms::lenient::Lenient;
 use web::http_error::HttpError;
 use web::texts::Language;
 
 use crate::options::SHEET_QUESTION;
+use crate::page::{ImportAction, ImportStepForm};
 use crate::report::UndoableImport;
 use crate::runs::{self, CLAIMED, DONE, ImportRun, UNDONE, WAITING};
 use crate::{FileOptions, FilePhase, ImportKind, ImportReport, ImportWords, UploadedFile, mappings, page};
@@ -287,25 +288,23 @@ impl<I: Importer> ImportFlow<'_, I> {
     }
 
     /// Takes the step that a form of [`page::html`] asks for.
-    pub async fn submit(&self, form: &FormData) -> Result<ImportReport, FlowError> {
-        let id = Some(forms::text(form, page::ID));
-        let action = forms::text(form, forms::ACTION);
-        match action {
-            "discard" => return self.discard(id).await,
-            "undo" => return self.undo(id).await,
-            _ => {}
+    pub async fn submit(&self, form: &Lenient<ImportStepForm>) -> Result<ImportReport, FlowError> {
+        let id = Some(form.import.as_deref().unwrap_or_default());
+        match form.action {
+            ImportAction::Discard => return self.discard(id).await,
+            ImportAction::Undo => return self.undo(id).await,
+            ImportAction::Apply | ImportAction::Check => {}
         }
 
         let shown = self.report(id).await?;
         let options = page::options_of(&shown, form);
         let is_as_shown = !shown.is_waiting || options == shown.options;
-        if action == "apply" && is_as_shown {
-            let seen = Some(forms::text(form, page::SEEN)).filter(|seen| !seen.is_empty());
-            return self.apply(id, seen).await;
+        if form.action == ImportAction::Apply && is_as_shown {
+            return self.apply(id, form.seen.as_deref()).await;
         }
         // Answers say what is to happen. Other changes make the file read differently, which must be seen first.
         let has_only_answers = FileOptions { answer: shown.options.answer.clone(), ..options.clone() } == shown.options;
         let report = self.recheck(id, options).await?;
-        if action == "apply" && has_only_answers { self.apply(id, None).await } else { Ok(report) }
+        if form.action == ImportAction::Apply && has_only_answers { self.apply(id, None).await } else { Ok(report) }
     }
 }

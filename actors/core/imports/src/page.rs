@@ -6,6 +6,7 @@ mod form;
 use askama::Template;
 use domain::country::Currency;
 use domain::money::Money;
+use serde::Deserialize;
 use web::forms::{Form, button};
 use web::table::Table;
 use web::texts::{Localizer, NOTHING};
@@ -19,6 +20,39 @@ pub const ID: &str = "import";
 pub(crate) const SEEN: &str = "seen";
 /// A text that is longer may take several lines.
 const WIDE_CHARS: usize = 24;
+
+/// The query with which a page's script sends a file.
+#[derive(Deserialize)]
+pub struct UploadQuery {
+    /// It is the name of the file.
+    pub name: String,
+}
+
+/// The form of an import. It has further fields for the columns and the questions of its file.
+#[derive(Deserialize)]
+pub struct ImportStepForm {
+    #[serde(rename = "do")]
+    pub action: ImportAction,
+    /// It is the id of the import. Only the page of an import sends it.
+    pub import: Option<String>,
+    /// It stands for the preview that the page has shown.
+    pub seen: Option<String>,
+    pub skip_bad: bool,
+    pub encoding: Option<String>,
+    pub sheet: Option<String>,
+    /// A button gives one answer, as `key=value`.
+    pub answer: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ImportAction {
+    Apply,
+    Discard,
+    Undo,
+    #[serde(other)]
+    Check,
+}
 
 /// What a feature adds to the page.
 pub struct ImportPageParts<'a> {

@@ -4,13 +4,19 @@ use actix_web::HttpResponse;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use web::forms::{self, FormData};
+use web::forms::{FormData, lenient};
 use web::http_error::{HttpError, ProblemBody};
 use web::openapi::operation::OperationDoc;
 use web::routes::api::{JsonResponse, JsonResult};
 use web::texts::Language;
 
+use crate::page::UploadQuery;
 use crate::{FileOptions, FlowError, ImportFlow, ImportReport, Importer};
+
+#[derive(Deserialize)]
+struct StepQuery {
+    id: Option<String>,
+}
 
 /// The path of a route that goes on with an import ends in `{step}`.
 #[derive(Deserialize, JsonSchema)]
@@ -54,7 +60,8 @@ pub fn answer(report: &ImportReport) -> JsonResponse<ImportReport> {
 impl<I: Importer> ImportFlow<'_, I> {
     /// Begins an import with the options in a request's query. The parameters in `others` are the caller's own.
     pub async fn upload(&self, query: &FormData, others: &[&str], file: Vec<u8>) -> Result<ImportReport, FlowError> {
-        self.begin(forms::text(query, "name"), file, FileOptions::of_query(query, others)?).await
+        let UploadQuery { name } = lenient::read(query);
+        self.begin(&name, file, FileOptions::of_query(query, others)?).await
     }
 
     pub async fn answer_upload(&self, query: &FormData, others: &[&str], file: Vec<u8>) -> JsonResult<ImportReport> {
@@ -62,7 +69,8 @@ impl<I: Importer> ImportFlow<'_, I> {
     }
 
     pub async fn answer_step(&self, step: &str, query: &FormData, others: &[&str]) -> JsonResult<ImportReport> {
-        let id = Some(forms::text(query, "id")).filter(|id| !id.is_empty());
+        let StepQuery { id } = lenient::read(query);
+        let id = id.as_deref();
         let outcome = match (step, FileOptions::of_query(query, &[others, &["id"]].concat())) {
             (_, Err(invalid)) => Err(invalid.into()),
             ("check", Ok(options)) => self.recheck(id, options).await,

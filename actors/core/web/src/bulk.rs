@@ -1,8 +1,10 @@
 //! Acts on the ticked rows of a table. A bar offers the actions, and each leads to a page that asks before it acts.
 
+use serde::Deserialize;
 use std::collections::BTreeSet;
 
-use crate::forms::{Button, Form, FormData, texts};
+use crate::forms::lenient::Repeated;
+use crate::forms::{Button, Form, FormData};
 use crate::http_error::HttpError;
 use crate::page_layout::{ROWS_SHOWN, Section};
 use crate::table::Table;
@@ -19,13 +21,19 @@ pub struct BulkActions {
     pub buttons: Vec<Button>,
 }
 
+/// The part of a form or a query that names the ticked rows.
+#[derive(Deserialize)]
+pub struct BulkSelection {
+    pick: Repeated,
+}
+
 /// The values of the rows that were ticked on one page.
 pub struct PickedRows<'a>(pub BTreeSet<&'a str>);
 
 impl<'a> PickedRows<'a> {
     /// It refuses an empty selection, and one of more than [`ROWS_SHOWN`] rows.
-    pub fn read(l10n: &Localizer, sent: &'a FormData) -> Result<PickedRows<'a>, HttpError> {
-        let picked = BTreeSet::from_iter(texts(sent, PICK));
+    pub fn read(l10n: &Localizer, sent: &'a BulkSelection) -> Result<PickedRows<'a>, HttpError> {
+        let picked = BTreeSet::from_iter(sent.pick.iter().map(String::as_str));
         match picked.len() {
             0 => Err(HttpError::against_rules(l10n.tr("list-none-selected"))),
             1..=ROWS_SHOWN => Ok(PickedRows(picked)),

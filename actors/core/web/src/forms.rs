@@ -12,6 +12,7 @@ use domain::limits::AMOUNT_MAX;
 use domain::money::{Money, Price};
 use domain::validation::ValidationError;
 use domain::vat::VatRate;
+use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 use sheets::cell::{DateOrder, plain_amount};
 
@@ -158,6 +159,7 @@ impl Field {
     }
 }
 
+/// Reads a field whose name is only known when the program runs. Others are fields of a [`lenient::Lenient`] struct.
 pub fn text<'a>(form_data: &'a FormData, name: &str) -> &'a str {
     form_data.iter().find(|(known, _)| known == name).map_or("", |(_, text)| text.trim())
 }
@@ -198,6 +200,13 @@ pub fn read(l10n: &Localizer, fields: &[Field], form_data: &FormData) -> Result<
         }
     }
     if refusals.is_empty() { Ok(object) } else { Err(HttpError::of_fields(refusals)) }
+}
+
+/// Reads the form into a struct whose fields have the names and kinds of `fields`. An empty field counts as missing.
+pub fn read_struct<T: DeserializeOwned>(l10n: &Localizer, fields: &[Field], sent: &FormData) -> Result<T, HttpError> {
+    let mut values = read(l10n, fields, sent)?;
+    values.retain(|_, value| !value.is_null());
+    serde_json::from_value(values.into()).map_err(|error| HttpError::against_rules(as_sentence(&error.to_string())))
 }
 
 /// Refuses what a struct's own checks have found, with each reason at its field.

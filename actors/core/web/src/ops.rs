@@ -16,12 +16,12 @@ use actix_web::middleware::from_fn;
 use actix_web::{HttpRequest, HttpResponse, web};
 use futures_util::future::BoxFuture;
 use prometheus_client::registry::Registry;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 pub use self::access::{OpsToken, WeakToken};
 pub use self::page::menu_entry;
-use crate::forms::{FormData, text};
+use crate::forms::lenient::Lenient;
 use runtime::node::{ChildView, Node};
 use runtime::supervisor::SupervisorOrder;
 
@@ -134,18 +134,21 @@ async fn dead_letters(state: web::Data<OpsState>) -> HttpResponse {
     json_answer(&json!({ "total": letters.total(), "newest": letters.newest() }))
 }
 
+#[derive(Deserialize)]
+struct OrderQuery {
+    why: String,
+}
+
 async fn order(request: HttpRequest, state: web::Data<OpsState>, target: web::Path<(String, String)>) -> HttpResponse {
     let (path, name) = target.into_inner();
     let who = access::user_name(&request).unwrap_or_else(|| "ops_token".to_owned());
     let from = request.peer_addr().map(|address| format!(" ({})", address.ip())).unwrap_or_default();
-    let query =
-        web::Query::<FormData>::from_query(request.query_string()).map(web::Query::into_inner).unwrap_or_default();
+    let query = web::Query::<Lenient<OrderQuery>>::from_query(request.query_string());
+    let why = query.map(|query| query.why.clone()).unwrap_or_default();
     let result = match name.parse::<SupervisorOrder>() {
-        Ok(order) => state
-            .node
-            .order_by(&path, order, &format!("{who}{from}"), text(&query, "why"))
-            .await
-            .map_err(|error| error.to_string()),
+        Ok(order) => {
+            state.node.order_by(&path, order, &format!("{who}{from}"), &why).await.map_err(|error| error.to_string())
+        }
         Err(error) => Err(error.to_string()),
     };
     match (result, access::wants_page(&request)) {

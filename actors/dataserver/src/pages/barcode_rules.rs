@@ -9,7 +9,7 @@ use serde::Deserialize;
 use serde_json::json;
 use web::address::with_query;
 use web::body::FormBody;
-use web::forms::lenient::Lenient;
+use web::forms::lenient::{ActionForm, EditAction, Lenient};
 use web::forms::{self, Field, FieldKind, Form, FormData, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
@@ -178,17 +178,17 @@ pub(super) async fn page(page: RulesPage, query: Query<Lenient<BarcodeRuleQuery>
 pub(super) async fn save(
     page: RulesPage,
     query: Query<Lenient<BarcodeRuleQuery>>,
-    FormBody(sent): FormBody<FormData>,
+    FormBody(sent): FormBody<ActionForm<EditAction>>,
 ) -> HttpResult {
     let l10n = &page.l10n;
     let rules = browse::barcode_rules(&page.reader).await.map_err(failed)?;
     let stored = rules.iter().find(|rule| key_of(rule) == query.rule);
-    if let Some(stale) = form(l10n, stored).stale(l10n, &sent) {
+    if let Some(stale) = form(l10n, stored).stale(l10n, &sent.pairs) {
         return render(&page, &rules, stored, stale);
     }
     let is_taken = |key: String| key != query.rule && rules.iter().any(|rule| key_of(rule) == key);
-    let edit = match read_rule(l10n, &sent) {
-        _ if edit::is_removal(&sent) => Ok(RowEdit::RemoveBarcodeRule { key: query.rule.clone() }),
+    let edit = match read_rule(l10n, &sent.pairs) {
+        _ if sent.action == EditAction::Remove => Ok(RowEdit::RemoveBarcodeRule { key: query.rule.clone() }),
         Ok(rule) if is_taken(key_of(&rule)) => Err(HttpError::conflict(l10n.tr("barcode-taken"))),
         read => read.map(|rule| RowEdit::PutBarcodeRules(vec![rule])),
     };
@@ -196,6 +196,6 @@ pub(super) async fn save(
         Ok(edit) => {
             page.change.edit(l10n, &page.principal, None, edit).await.map(|_| redirect(&format!("{PATH}?saved=true")))
         }
-        Err(refusal) => render(&page, &rules, stored, Flash::refused(refusal, sent)),
+        Err(refusal) => render(&page, &rules, stored, Flash::refused(refusal, sent.pairs)),
     }
 }

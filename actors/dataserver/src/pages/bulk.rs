@@ -16,9 +16,9 @@ use web::address::with_query;
 use web::body::FormBody;
 use web::bulk::BulkActions;
 use web::contributions::{PageTopic, gather};
-use web::forms::lenient::Lenient;
+use web::forms::lenient::{Lenient, Repeated};
 use web::forms::picker::GROUP_OPTIONS;
-use web::forms::{ACTION, Field, FieldKind, Form, button, choice, explain, text, texts};
+use web::forms::{ACTION, Field, FieldKind, Form, button, choice, explain, texts};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, ROWS_SHOWN, Section, redirect};
@@ -67,7 +67,10 @@ impl BulkKind {
 pub(super) struct BulkForm {
     #[serde(rename = "do")]
     kind: BulkKind,
+    pick: Repeated,
     all: String,
+    except: Repeated,
+    filter: catalogue::FacetFilter,
     name: String,
     group: String,
     code: String,
@@ -76,6 +79,7 @@ pub(super) struct BulkForm {
     mode: String,
     /// It is a percentage, a price or a group.
     target: String,
+
     /// It is the [`BulkPlan::fingerprint`] of what the visitor has seen.
     previewed: String,
 }
@@ -150,9 +154,9 @@ pub(super) async fn submit(page: BulkPage, FormBody(form): FormBody<Lenient<Bulk
         [
             ("name", form.name.as_str()),
             ("group", group),
-            ("brand", text(&form.pairs, "brand")),
-            ("tag", text(&form.pairs, "tag")),
-            ("product", text(&form.pairs, "product")),
+            ("brand", form.filter.brand.as_deref().unwrap_or_default()),
+            ("tag", form.filter.tag.as_deref().unwrap_or_default()),
+            ("product", form.filter.product.as_deref().unwrap_or_default()),
             ("tab", tab),
             ("changed", &changed.to_string()),
             ("undo", last_id),
@@ -161,14 +165,14 @@ pub(super) async fn submit(page: BulkPage, FormBody(form): FormBody<Lenient<Bulk
 }
 
 async fn selected_items(page: &BulkPage, form: &Lenient<BulkForm>) -> Result<Vec<Item>, HttpError> {
-    let mut codes = Vec::from_iter(texts(&form.pairs, "pick").map(str::to_owned));
+    let mut codes = form.pick.to_vec();
     if !form.all.is_empty() {
         let selection = ItemSelection {
             text: form.name.clone(),
             code_prefix: form.code.clone(),
             after_code: form.after.clone(),
             group: form.group.clone(),
-            facets: catalogue::facets_in(&form.pairs),
+            facets: form.filter.facets(),
             subset: item_tabs::read(page, &form.tab).await.shown_subset,
         };
         codes = page.index.find(selection, ItemOrder::BY_NAME, 0..ROWS_MAX + 1).await.map_err(failed)?.codes;
@@ -178,7 +182,7 @@ async fn selected_items(page: &BulkPage, form: &Lenient<BulkForm>) -> Result<Vec
             page.l10n.tr_with("bulk-too-many", [("max", page.l10n.count(ROWS_MAX).into())]),
         ));
     }
-    let excepted = HashSet::<&str>::from_iter(texts(&form.pairs, "except"));
+    let excepted = HashSet::<&str>::from_iter(form.except.iter().map(String::as_str));
     codes.retain(|code| !excepted.contains(code.as_str()));
     let items = browse::with_codes(&page.reader, &codes).await.map_err(failed)?;
     if items.is_empty() { Err(HttpError::against_rules(page.tr("bulk-none"))) } else { Ok(items) }
@@ -188,7 +192,7 @@ async fn selected_items(page: &BulkPage, form: &Lenient<BulkForm>) -> Result<Vec
 fn changed_items(l10n: &Localizer, form: &Lenient<BulkForm>, items: &[Item]) -> Result<Option<Vec<Item>>, HttpError> {
     let change = match form.kind {
         BulkKind::Remove => return Ok(Some(Vec::new())),
-        _ if texts(&form.pairs, "target").next().is_none() => return Ok(None),
+        _ if !form.has("target") => return Ok(None),
         BulkKind::Group => BulkChange::SetGroup(Some(form.target.clone()).filter(|group| !group.is_empty())),
         BulkKind::Prices => BulkChange::of_prices(&form.mode, &form.target)
             .map_err(|invalid| HttpError::about_field("target", &explain(l10n, &invalid)))?,

@@ -11,9 +11,9 @@ use serde::Deserialize;
 use web::address::{escaped, with_query};
 use web::components::{PageLink, dotted};
 use web::contributions::{Contribution, ItemTab, ItemTopic, PageTopic, gather};
-use web::forms::lenient::{Lenient, parsed};
+use web::forms::lenient::{self, Lenient, parsed};
 use web::forms::picker::GROUP_OPTIONS;
-use web::forms::{self, Field, FieldKind, Form, FormData, button, choice};
+use web::forms::{Field, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::list_view::{ListPaging, ListTab, ListView};
 use web::page::Page;
@@ -124,7 +124,7 @@ pub(super) async fn page(page: ListPage, query: Query<Lenient<CatalogueQuery>>) 
     let l10n = &page.l10n;
     let CatalogueQuery { code, name, group, after, .. } = query.value.clone();
     let offered = item_tabs::read(&page, &query.tab).await;
-    let facets = facets_in(&query.pairs);
+    let facets = lenient::read::<FacetFilter>(&query.pairs).facets();
     let selection =
         ItemSelection { text: name, code_prefix: code, after_code: after, group, facets, subset: offered.shown_subset };
     let offset = query.offset.unwrap_or_default() as usize;
@@ -202,11 +202,21 @@ async fn figures_of_others(page: &ListPage, priced: Vec<PricedItem>) -> Contribu
     gather(&page.site, &page.principal, PageTopic::ItemList(rows.collect())).await
 }
 
-/// Returns the product, the brand and the tag that narrow a list of items.
-pub(super) fn facets_in(filter: &FormData) -> Vec<ItemFacet> {
-    let given = |name| Some(forms::text(filter, name).to_owned()).filter(|text| !text.is_empty());
-    let product = given("product").map(ItemFacet::Product);
-    [product, given("brand").map(ItemFacet::Brand), given("tag").map(ItemFacet::Tag)].into_iter().flatten().collect()
+/// The product, the brand and the tag that narrow a list of items.
+#[derive(Deserialize)]
+pub(super) struct FacetFilter {
+    pub(super) product: Option<String>,
+    pub(super) brand: Option<String>,
+    pub(super) tag: Option<String>,
+}
+
+impl FacetFilter {
+    pub(super) fn facets(&self) -> Vec<ItemFacet> {
+        let product = self.product.clone().map(ItemFacet::Product);
+        let brand = self.brand.clone().map(ItemFacet::Brand);
+        let tag = self.tag.clone().map(ItemFacet::Tag);
+        [product, brand, tag].into_iter().flatten().collect()
+    }
 }
 
 async fn filter_form(page: &ListPage, query: &CatalogueQuery) -> Result<Form, DbErr> {

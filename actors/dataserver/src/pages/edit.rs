@@ -2,7 +2,8 @@
 
 use askama::Template;
 use web::components::PageLink;
-use web::forms::{self, ACTION, Choice, Field, FieldKind, FormData, choice, stale};
+use web::forms::lenient::{self, EditAction, PressedButton};
+use web::forms::{self, Choice, Field, FieldKind, FormData, choice, stale};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::texts::Localizer;
@@ -57,15 +58,6 @@ pub(super) fn respond<R>(
     }
 }
 
-/// Whether the form adds a record.
-pub(super) fn is_new(form_data: &FormData) -> bool {
-    forms::text(form_data, "is_new") == "true"
-}
-
-pub(super) fn is_removal(form_data: &FormData) -> bool {
-    forms::text(form_data, ACTION) == "remove"
-}
-
 /// Refuses a form that is older than its record, and brings `form_data` up to date for another try. `current` is
 /// `None` if the record is gone; the form then becomes one that adds it.
 pub(super) fn require_fresh(
@@ -82,7 +74,9 @@ pub(super) fn require_fresh(
             *form_data = flash.form_data;
             flash.refusal.map_or(Ok(()), Err)
         }
-        None if stale::is_stamped(form_data) && !is_removal(form_data) => {
+        None if stale::is_stamped(form_data)
+            && lenient::read::<PressedButton<EditAction>>(form_data).action == EditAction::Save =>
+        {
             form_data.retain(|(name, _)| name != stale::SEEN && name != "is_new");
             form_data.push(("is_new".to_owned(), "true".to_owned()));
             Err(HttpError::conflict(l10n.tr("edit-removed")))

@@ -3,7 +3,10 @@
 mod report;
 mod rest;
 
+use imports::page::{ImportAction, ImportStepForm, UploadQuery};
+use serde::Deserialize;
 use std::time::Duration;
+use web::forms::lenient::{self, Lenient};
 
 use actix_web::web::{Payload, Query};
 use actix_web::{HttpRequest, HttpResponse};
@@ -16,7 +19,7 @@ use tempfile::{NamedTempFile, TempPath};
 use tokio::io::AsyncWriteExt;
 use tokio::sync::oneshot;
 use web::body::FormBody;
-use web::forms::{self, FormData};
+use web::forms::FormData;
 use web::http_error::{HttpError, HttpResult};
 use web::live::Fragment;
 use web::page::Page;
@@ -139,7 +142,8 @@ async fn start_import<R: ImportRight>(
     let options = parse_options::<R>(l10n, &query, &[DEFAULT_TAX])?;
     let path = save_upload(page, l10n, &request, body).await?;
 
-    let name: String = forms::text(&query, "name").chars().filter(|c| !c.is_control()).take(NAME_CHARS_MAX).collect();
+    let UploadQuery { name } = lenient::read(&query);
+    let name: String = name.chars().filter(|c| !c.is_control()).take(NAME_CHARS_MAX).collect();
     let name = if name.is_empty() { format!("{}.csv", R::SUBJECT.dataset()) } else { name };
     let step = ImportStep::Begin { file: path.to_path_buf(), name, scratch: page.data.to_path_buf(), options };
     start_step(page, l10n, None, step).await
@@ -229,21 +233,26 @@ async fn upload<R: ImportRight>(
     Ok(HttpResponse::Accepted().finish())
 }
 
+#[derive(Deserialize)]
+struct NamedImport {
+    id: String,
+}
+
 async fn step<R: ImportRight>(page: Page<R, CatalogueState>, FormBody(mut form): FormBody<FormData>) -> HttpResult {
     // A browser leaves out a box that is not ticked, but a program may say "false".
     form.retain(|(name, value)| name != "skip_bad" || sheets::cell::flag(value) == Ok(true));
+    let form = Lenient::<ImportStepForm>::from(form);
     let shown = visible_report::<R>(&page.imports.borrow());
-    let options = with_default_tax::<R>(&page.l10n, imports::page::options_of(&shown, &form), &form)?;
+    let options = with_default_tax::<R>(&page.l10n, imports::page::options_of(&shown, &form), &form.pairs)?;
     // A program names the import as `id` and sends no options with "apply". The page sends all that it shows.
-    let page_id = Some(forms::text(&form, imports::page::ID)).filter(|id| !id.is_empty());
-    let step = match forms::text(&form, forms::ACTION) {
-        "discard" => ImportStep::Discard,
-        "undo" => ImportStep::Undo,
-        "apply" if page_id.is_none() || options == shown.options => ImportStep::Apply,
+    let step = match form.action {
+        ImportAction::Discard => ImportStep::Discard,
+        ImportAction::Undo => ImportStep::Undo,
+        ImportAction::Apply if form.import.is_none() || options == shown.options => ImportStep::Apply,
         _ => ImportStep::Recheck(FileOptions { preview: true, ..options }),
     };
-    let id = page_id.unwrap_or_else(|| forms::text(&form, "id"));
-    match start_step(&page, &page.l10n, Some(id.to_owned()), step).await {
+    let NamedImport { id } = lenient::read(&form.pairs);
+    match start_step(&page, &page.l10n, Some(form.value.import.unwrap_or(id)), step).await {
         Ok(outcome) => {
             tokio::time::timeout(PAGE_TIMEOUT, outcome).await.ok();
             Ok(redirect(R::PAGE))

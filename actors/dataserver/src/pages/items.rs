@@ -13,6 +13,7 @@ use web::address::with_query;
 use web::body::FormBody;
 use web::components::PageLink;
 use web::contributions::SEARCH_HITS_MAX;
+use web::forms::lenient::{self, EditAction, Lenient, parsed};
 use web::forms::picker::{GROUP_OPTIONS, ITEM_OPTIONS, PRODUCT_OPTIONS};
 use web::forms::{self, Field, FieldKind, FormData, choice};
 use web::http_error::{HttpError, HttpResult};
@@ -182,6 +183,25 @@ pub struct ItemQuery {
 
 type ItemPage = Page<ChangeCatalogue, CatalogueState>;
 
+/// The list of an item's fields reads the others.
+#[derive(Deserialize)]
+pub struct ItemForm {
+    #[serde(rename = "do")]
+    action: EditAction,
+    #[serde(deserialize_with = "parsed")]
+    is_new: Option<bool>,
+    code: String,
+    name: String,
+    /// The visitor was asked about this price, and has saved again.
+    confirmed_price: String,
+}
+
+impl ItemForm {
+    fn is_new(&self) -> bool {
+        self.is_new == Some(true)
+    }
+}
+
 async fn render(
     page: &ItemPage,
     query: &ItemQuery,
@@ -191,10 +211,10 @@ async fn render(
     to_confirm: Option<String>,
 ) -> HttpResult {
     let classes = TaxClasses::read(&page.reader).await.map_err(failed)?;
-    let stored =
-        if is_new { None } else { browse::item(&page.reader, forms::text(form_data, "code")).await.map_err(failed)? };
+    let ItemForm { code, name, .. } = lenient::read(form_data);
+    let stored = if is_new { None } else { browse::item(&page.reader, &code).await.map_err(failed)? };
     let l10n = &page.l10n;
-    let title = if is_new { l10n.tr("item-new") } else { forms::text(form_data, "name").to_owned() };
+    let title = if is_new { l10n.tr("item-new") } else { name };
 
     let priced = prices_in_force::read(page, Vec::from_iter(stored.clone())).await.map_err(failed)?;
     let overridden = priced.first().filter(|priced| priced.is_overridden());
@@ -253,10 +273,10 @@ pub(super) fn price_question(l10n: &Localizer, old: Option<&Item>, new: &Item) -
     Some(l10n.tr_with("edit-price-jump", [("old", l10n.money(old.price).into()), price]))
 }
 
-async fn change(page: &ItemPage, query: &ItemQuery, form_data: &mut FormData) -> HttpResult {
+async fn change(page: &ItemPage, query: &ItemQuery, sent: &mut Lenient<ItemForm>) -> HttpResult {
     let l10n = &page.l10n;
-    let is_new = edit::is_new(form_data);
-    let code = ItemCode(forms::text(form_data, "code").to_owned());
+    let is_new = sent.is_new();
+    let code = ItemCode(sent.code.clone());
     let version = RowVersion::read(&page.reader, ITEMS, &code.0).await.map_err(failed)?;
     let stored = browse::item(&page.reader, &code.0).await.map_err(failed)?;
     let classes = TaxClasses::read(&page.reader).await.map_err(failed)?;
@@ -266,21 +286,21 @@ async fn change(page: &ItemPage, query: &ItemQuery, form_data: &mut FormData) ->
         let reason = l10n.tr_with("item-there-already", [("code", code.0.into())]);
         return Err(HttpError::about_field("code", &reason));
     }
-    edit::require_fresh(l10n, &fields, stored.as_ref().map(to_form).as_ref(), form_data)?;
-    if edit::is_removal(form_data) {
+    edit::require_fresh(l10n, &fields, stored.as_ref().map(to_form).as_ref(), &mut sent.pairs)?;
+    if sent.action == EditAction::Remove {
         page.change.edit(l10n, &page.principal, Some(version), RowEdit::RemoveItem(code)).await?;
         return Ok(redirect(catalogue::PATH));
     }
 
-    let form = forms::read(l10n, &fields, form_data)?;
+    let form = forms::read(l10n, &fields, &sent.pairs)?;
     let item = from_form(l10n, form)?;
     // Nobody is asked to confirm what would then be refused.
     rules::check_item(&item).map_err(|invalid| invalid.refusal(l10n))?;
     let price = item.price.to_string();
-    if forms::text(form_data, "confirmed_price") != price
+    if sent.confirmed_price != price
         && let Some(question) = price_question(l10n, stored.as_ref(), &item)
     {
-        return render(page, query, is_new, form_data, Some(&HttpError::conflict(question)), Some(price)).await;
+        return render(page, query, is_new, &sent.pairs, Some(&HttpError::conflict(question)), Some(price)).await;
     }
 
     let twin = other_with_new_barcode(page, stored.as_ref(), &item).await?.unwrap_or_default();
@@ -308,9 +328,13 @@ pub(super) async fn other_with_new_barcode(
     Ok(None)
 }
 
-pub async fn save(page: ItemPage, query: Query<ItemQuery>, FormBody(mut form_data): FormBody<FormData>) -> HttpResult {
-    match change(&page, &query, &mut form_data).await {
+pub async fn save(
+    page: ItemPage,
+    query: Query<ItemQuery>,
+    FormBody(mut sent): FormBody<Lenient<ItemForm>>,
+) -> HttpResult {
+    match change(&page, &query, &mut sent).await {
         Ok(answer) => Ok(answer),
-        Err(refusal) => render(&page, &query, edit::is_new(&form_data), &form_data, Some(&refusal), None).await,
+        Err(refusal) => render(&page, &query, sent.is_new(), &sent.pairs, Some(&refusal), None).await,
     }
 }

@@ -7,8 +7,7 @@ use domain::search::SearchText;
 use sea_orm::DbErr;
 use serde::Deserialize;
 use web::forms::lenient::Lenient;
-use web::forms::picker::{OPTIONS_MAX, PickerOption, VALUES_MAX};
-use web::forms::texts;
+use web::forms::picker::{OPTIONS_MAX, PickerOption, PickerQuery};
 use web::http_error::HttpResult;
 use web::page::Page;
 use web::rights::ViewCatalogue;
@@ -26,7 +25,7 @@ type OptionsPage = Page<ViewCatalogue, CatalogueState>;
 #[derive(Deserialize)]
 pub(super) struct OptionsQuery {
     of: OptionKind,
-    find: String,
+    picker: PickerQuery,
 }
 
 #[derive(Clone, Copy, PartialEq, Deserialize)]
@@ -42,12 +41,12 @@ enum OptionKind {
 }
 
 pub(super) async fn list(page: OptionsPage, query: Query<Lenient<OptionsQuery>>) -> HttpResult {
-    let mut codes = Vec::from_iter(texts(&query.pairs, "value").take(VALUES_MAX).map(str::to_owned));
+    let mut codes = query.picker.values().to_vec();
     let is_search = codes.is_empty();
     let mut options = Vec::new();
 
     if is_search && matches!(query.of, OptionKind::Groups | OptionKind::Goods) {
-        let text = SearchText::new(&query.find);
+        let text = SearchText::new(query.picker.find());
         let groups = page.index.groups().await.map_err(failed)?;
         for group in groups.into_iter().filter(|group| text.matches(&group.name)).take(OPTIONS_MAX) {
             let value =
@@ -61,7 +60,7 @@ pub(super) async fn list(page: OptionsPage, query: Query<Lenient<OptionsQuery>>)
     }
     if matches!(query.of, OptionKind::Items | OptionKind::Goods) {
         if is_search {
-            let selection = ItemSelection { text: query.find.clone(), ..ItemSelection::default() };
+            let selection = ItemSelection { text: query.picker.find().to_owned(), ..ItemSelection::default() };
             codes = page.index.find(selection, ItemOrder::BY_NAME, 0..OPTIONS_MAX).await.map_err(failed)?.codes;
         }
         for item in browse::with_codes(&page.reader, &codes).await.map_err(failed)? {
@@ -74,9 +73,9 @@ pub(super) async fn list(page: OptionsPage, query: Query<Lenient<OptionsQuery>>)
 async fn facet_options(page: &OptionsPage, query: &OptionsQuery) -> Result<Vec<PickerOption>, DbErr> {
     let mut found = Vec::new();
     if matches!(query.of, OptionKind::Products | OptionKind::Goods) {
-        found = page.index.products(&query.find, 0..OPTIONS_MAX).await?.products;
+        found = page.index.products(query.picker.find(), 0..OPTIONS_MAX).await?.products;
     }
-    let text = SearchText::new(&query.find);
+    let text = SearchText::new(query.picker.find());
     let is_wanted = |facet: &ItemFacet| match query.of {
         OptionKind::Brands => matches!(facet, ItemFacet::Brand(_)),
         OptionKind::Tags => matches!(facet, ItemFacet::Tag(_)),

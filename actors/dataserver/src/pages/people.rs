@@ -12,6 +12,7 @@ use web::address::escaped;
 use web::body::FormBody;
 use web::components::PageLink;
 use web::contributions::{PageTopic, SellerTopic, gather_html};
+use web::forms::lenient::{self, EditAction, Lenient, Repeated, parsed};
 use web::forms::{self, Field, FieldKind, FormData, stale};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, Html, PageLayout, Section, redirect};
@@ -85,6 +86,32 @@ pub(super) fn table(l10n: &Localizer, directory: &Directory, people: &[Operator]
         .or(l10n.tr("people-none"))
 }
 
+/// The list of an operator's fields reads the others.
+#[derive(Deserialize)]
+pub struct OperatorForm {
+    #[serde(rename = "do")]
+    action: EditAction,
+    #[serde(deserialize_with = "parsed")]
+    is_new: Option<bool>,
+    number: String,
+    name: String,
+    stores: Repeated,
+    pin: Option<String>,
+    card: Option<String>,
+    #[serde(deserialize_with = "parsed")]
+    no_card: Option<bool>,
+}
+
+impl OperatorForm {
+    fn is_new(&self) -> bool {
+        self.is_new == Some(true)
+    }
+
+    fn drops_card(&self) -> bool {
+        self.no_card == Some(true)
+    }
+}
+
 fn fields(page: &StaffPage, is_new: bool, form_data: &FormData) -> Vec<Field> {
     let l10n = &page.l10n;
     let own_stores = &page.principal.stores;
@@ -92,7 +119,8 @@ fn fields(page: &StaffPage, is_new: bool, form_data: &FormData) -> Vec<Field> {
     let roles = edit::choices(l10n, ROLES.map(|(_, name)| name));
 
     // A store that has no record yet is offered too, if the operator or the visitor has it.
-    let checked: Vec<&str> = forms::texts(form_data, "stores").collect();
+    let form: OperatorForm = lenient::read(form_data);
+    let checked: Vec<&str> = form.stores.iter().map(String::as_str).collect();
     let directory = page.site.directory();
     let codes = directory.store_codes().chain(checked.iter().copied()).chain(own_stores.0.iter().map(StoreId::as_str));
     let stores = field(
@@ -142,16 +170,17 @@ async fn render(
     let l10n = &page.l10n;
     let is_new = subject == FormSubject::NewOperator;
     let has_card = subject == FormSubject::Stored { has_card: true };
-    let title = if is_new { l10n.tr("person-new") } else { forms::text(form_data, "name").to_owned() };
+    let form: OperatorForm = lenient::read(form_data);
+    let title = if is_new { l10n.tr("person-new") } else { form.name.clone() };
     let fields = forms::render(l10n, "person", &fields(page, is_new, form_data), form_data, refusal)?;
-    let has = |name| !forms::text(form_data, name).is_empty();
+
     let fields = OperatorTemplate {
         l10n,
         fields,
         is_new,
         has_card,
-        drops_card: has("no_card"),
-        had_secrets: has("pin") || has("card"),
+        drops_card: form.drops_card(),
+        had_secrets: form.pin.is_some() || form.card.is_some(),
     }
     .render();
 
@@ -171,7 +200,7 @@ async fn render(
     if is_new || refusal.is_some() {
         return edit::respond(page, &title, PATH, &body, refusal);
     }
-    let cashier = SellerTopic::Cashier(OperatorNumber(forms::text(form_data, "number").to_owned()));
+    let cashier = SellerTopic::Cashier(OperatorNumber(form.number));
     let Html(sales) = gather_html(&page.site, &page.principal, PageTopic::Seller(cashier)).await?;
     page.render(&title, PATH, &Html(sales + &body.render().map_err(HttpError::internal)?))
 }
@@ -199,20 +228,19 @@ struct PublicFields {
     tax_number: Option<String>,
 }
 
-fn from_form(l10n: &Localizer, fields: &[Field], form_data: &FormData) -> Result<NewOperator, HttpError> {
-    let values = forms::read(l10n, fields, form_data)?;
+fn from_form(l10n: &Localizer, fields: &[Field], form: &Lenient<OperatorForm>) -> Result<NewOperator, HttpError> {
+    let values = forms::read(l10n, fields, &form.pairs)?;
     let values = serde_json::from_value(Value::Object(values));
     let PublicFields { number, name, role, stores, tax_number } =
         values.map_err(|error| HttpError::bad_request(error.to_string()))?;
 
     // No checked store means all of them only in a form that showed the operator's stores.
-    let stores = (!stores.is_empty() || stale::is_stamped(form_data)).then_some(stores);
+    let stores = (!stores.is_empty() || stale::is_stamped(&form.pairs)).then_some(stores);
     // In the same way, only a form that showed the INN can remove it.
     let tax_number = tax_number.unwrap_or_default();
-    let tax_number = (!tax_number.is_empty() || stale::is_stamped(form_data)).then_some(tax_number);
-    let secret = |name| Some(forms::text(form_data, name).to_owned()).filter(|text| !text.is_empty());
-    let card = if forms::text(form_data, "no_card") == "true" { Some(String::new()) } else { secret("card") };
-    Ok(NewOperator { number, name, pin: secret("pin"), role, card, stores, tax_number })
+    let tax_number = (!tax_number.is_empty() || stale::is_stamped(&form.pairs)).then_some(tax_number);
+    let card = if form.drops_card() { Some(String::new()) } else { form.card.clone() };
+    Ok(NewOperator { number, name, pin: form.pin.clone(), role, card, stores, tax_number })
 }
 
 /// Refuses a number that is taken. Its holder is named only to those who manage them.
@@ -226,17 +254,16 @@ async fn require_free(page: &StaffPage, number: &str) -> Result<(), HttpError> {
     Err(HttpError::about_field("number", &reason))
 }
 
-pub async fn change(page: StaffPage, FormBody(mut form_data): FormBody<FormData>) -> HttpResult {
-    let lookup = staff::find(&page, forms::text(&form_data, "number")).await;
+pub async fn change(page: StaffPage, FormBody(mut form): FormBody<Lenient<OperatorForm>>) -> HttpResult {
+    let lookup = staff::find(&page, &form.number).await;
     let stored = lookup.as_ref().ok().and_then(|lookup| lookup.stored.as_ref());
     let has_card = stored.is_some_and(|operator| operator.card_hash.is_some());
 
-    match save(&page, lookup, &mut form_data).await {
+    match save(&page, lookup, &mut form).await {
         Ok(()) => Ok(redirect(&format!("{PATH}?saved=true"))),
         Err(refusal) => {
-            let subject =
-                if edit::is_new(&form_data) { FormSubject::NewOperator } else { FormSubject::Stored { has_card } };
-            render(&page, subject, &form_data, Some(&refusal)).await
+            let subject = if form.is_new() { FormSubject::NewOperator } else { FormSubject::Stored { has_card } };
+            render(&page, subject, &form.pairs, Some(&refusal)).await
         }
     }
 }
@@ -245,22 +272,21 @@ pub async fn change(page: StaffPage, FormBody(mut form_data): FormBody<FormData>
 async fn save(
     page: &StaffPage,
     lookup: Result<OperatorLookup, HttpError>,
-    form_data: &mut FormData,
+    form: &mut Lenient<OperatorForm>,
 ) -> Result<(), HttpError> {
     let l10n = &page.l10n;
-    let number = forms::text(form_data, "number").to_owned();
-    let is_new = edit::is_new(form_data);
+    let number = form.number.clone();
+    let is_new = form.is_new();
     if is_new {
         require_free(page, &number).await?;
     }
     let OperatorLookup { stored, version } = lookup?;
-    let fields = fields(page, is_new, form_data);
-    edit::require_fresh(l10n, &fields, stored.as_ref().map(to_form).as_ref(), form_data)?;
-
-    let edit = if edit::is_removal(form_data) {
+    let fields = fields(page, is_new, &form.pairs);
+    edit::require_fresh(l10n, &fields, stored.as_ref().map(to_form).as_ref(), &mut form.pairs)?;
+    let edit = if form.action == EditAction::Remove {
         RowEdit::RemoveOperator(OperatorNumber(number))
     } else {
-        staff::put(page, l10n, from_form(l10n, &fields, form_data)?, stored.as_ref())?
+        staff::put(page, l10n, from_form(l10n, &fields, form)?, stored.as_ref())?
     };
     page.change.edit(l10n, &page.principal, Some(version), edit).await?;
     Ok(())

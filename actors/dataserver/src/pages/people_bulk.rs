@@ -4,8 +4,9 @@ use actix_web::web::Query;
 use messages::v1::catalogue::{Operator, OperatorRole};
 use serde::Deserialize;
 use web::body::FormBody;
-use web::bulk::{BulkActions, PickedRows};
+use web::bulk::{BulkActions, BulkSelection, PickedRows};
 use web::components::{Panel, PanelRow, StatusTone};
+use web::forms::lenient::{EditAction, Lenient};
 use web::forms::{self, ACTION, FieldKind, Form, FormData, button};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{PageLayout, ROWS_SHOWN, redirect};
@@ -37,14 +38,22 @@ fn role_fields(l10n: &Localizer) -> Vec<forms::Field> {
     vec![edit::field(l10n, "person", "role", FieldKind::Choice(edit::choices(l10n, ROLES.map(|(_, name)| name))))]
 }
 
-pub(super) async fn page(page: StaffPage, query: Query<FormData>) -> HttpResult {
+#[derive(Deserialize)]
+pub(super) struct StaffBulkForm {
+    /// To save is to give them all one role.
+    #[serde(rename = "do")]
+    action: EditAction,
+    selection: BulkSelection,
+}
+
+pub(super) async fn page(page: StaffPage, query: Query<Lenient<StaffBulkForm>>) -> HttpResult {
     let l10n = &page.l10n;
-    let picked = PickedRows::read(l10n, &query)?;
+    let picked = PickedRows::read(l10n, &query.selection)?;
     let operators = Vec::from_iter(look_up(&page, &picked).await?.into_iter().filter_map(|lookup| lookup.stored));
 
-    let action = if edit::is_removal(&query) { "remove" } else { "role" };
+    let action = if query.action == EditAction::Remove { "remove" } else { "role" };
     let title = l10n.tr(&format!("people-bulk-{action}"));
-    let fields = if edit::is_removal(&query) { Vec::new() } else { role_fields(l10n) };
+    let fields = if query.action == EditAction::Remove { Vec::new() } else { role_fields(l10n) };
     let form = Form::post("", PATH, vec![button("", &title)]).hidden(ACTION, action).fields(fields);
     let table = people::table(l10n, &page.site.directory(), &operators);
     let section =
@@ -70,10 +79,10 @@ async fn leaves_no_approver(page: &StaffPage, picked: &PickedRows<'_>) -> Result
 }
 
 /// Each cashier is changed separately. Sending the form again completes an interrupted change.
-pub(super) async fn submit(page: StaffPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
+pub(super) async fn submit(page: StaffPage, FormBody(sent): FormBody<Lenient<StaffBulkForm>>) -> HttpResult {
     let l10n = &page.l10n;
-    let new_role = if edit::is_removal(&sent) { None } else { Some(read_role(l10n, &sent)?) };
-    for OperatorLookup { stored, version } in look_up(&page, &PickedRows::read(l10n, &sent)?).await? {
+    let new_role = if sent.action == EditAction::Remove { None } else { Some(read_role(l10n, &sent.pairs)?) };
+    for OperatorLookup { stored, version } in look_up(&page, &PickedRows::read(l10n, &sent.selection)?).await? {
         let Some(Operator { number, name, .. }) = stored else { continue };
         let edit = match new_role {
             Some(role) => RowEdit::PutOperator(NewOperator {

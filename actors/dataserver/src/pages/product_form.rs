@@ -13,7 +13,7 @@ use web::address::with_query;
 use web::body::FormBody;
 use web::forms::lenient::Lenient;
 use web::forms::picker::GROUP_OPTIONS;
-use web::forms::{self, ACTION, Field, FieldKind, Form, FormData, as_sentence, button, choice, explain};
+use web::forms::{self, Field, FieldKind, Form, FormData, as_sentence, button, choice, explain};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
@@ -37,6 +37,23 @@ const ASKED: &str = "asked";
 const NAMED_MAX: usize = 10;
 
 type FormPage = Page<ChangeCatalogue, CatalogueState>;
+
+#[derive(Deserialize)]
+pub(super) struct MatrixForm {
+    #[serde(rename = "do")]
+    action: MatrixAction,
+    /// It is the question that the visitor has seen.
+    asked: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum MatrixAction {
+    Fill,
+    Barcodes,
+    #[serde(other)]
+    Save,
+}
 
 #[derive(Deserialize)]
 pub(super) struct ProductQuery {
@@ -166,7 +183,7 @@ impl<'a> ProductForm<'a> {
     }
 
     /// Reads the form, and adds the new values to its table.
-    fn read(&self, sent: &FormData) -> Result<ProductMatrix, HttpError> {
+    fn read(&self, sent: &FormData, action: MatrixAction) -> Result<ProductMatrix, HttpError> {
         let l10n = &self.page.l10n;
         let mut values = forms::read(l10n, &self.fields, sent)?;
         let table = values.remove(TABLE).unwrap_or_default();
@@ -185,7 +202,7 @@ impl<'a> ProductForm<'a> {
         let new_values = VALUE_FIELDS.map(|name| listed(forms::text(sent, name)));
         matrix.add_values(&new_values).map_err(|invalid| self.refusal(&invalid))?;
         matrix.fill_codes();
-        if forms::text(sent, ACTION) == "barcodes" {
+        if action == MatrixAction::Barcodes {
             matrix.fill_barcodes();
         }
         Ok(matrix)
@@ -277,13 +294,13 @@ impl<'a> ProductForm<'a> {
         Ok(sentences.join(" "))
     }
 
-    async fn save(&self, matrix: ProductMatrix, sent: &FormData) -> HttpResult {
+    async fn save(&self, matrix: ProductMatrix, sent: &FormData, asked: &str) -> HttpResult {
         let page = self.page;
         let address = products::address(&matrix.product.code.0);
         let items = self.checked_items(matrix).await?;
         let removed = Vec::from_iter(self.stored.iter().filter(|old| items.iter().all(|item| item.code != old.code)));
         let question = self.question(&items, &removed).await?;
-        if !question.is_empty() && forms::text(sent, ASKED) != question {
+        if !question.is_empty() && asked != question {
             return self.render(Flash::refused(HttpError::conflict(question.clone()), sent.clone()), &question);
         }
 
@@ -304,21 +321,22 @@ pub(super) async fn page(page: FormPage, query: Query<Lenient<ProductQuery>>) ->
 pub(super) async fn submit(
     page: FormPage,
     query: Query<Lenient<ProductQuery>>,
-    FormBody(sent): FormBody<FormData>,
+    FormBody(body): FormBody<Lenient<MatrixForm>>,
 ) -> HttpResult {
+    let Lenient { value: MatrixForm { action, asked }, pairs: sent } = body;
     let form = ProductForm::open(&page, &query.code).await?;
     if let Some(stale) = form.form().stale(&page.l10n, &sent) {
         return form.render(stale, "");
     }
-    let matrix = match form.read(&sent) {
+    let matrix = match form.read(&sent, action) {
         Ok(matrix) => matrix,
         Err(refusal) => return form.render(Flash::refused(refusal, sent), ""),
     };
     let sent = form.refilled(sent, &matrix);
-    if matches!(forms::text(&sent, ACTION), "fill" | "barcodes") {
+    if action != MatrixAction::Save {
         return form.render(Flash { form_data: sent, ..Flash::default() }, "");
     }
-    match form.save(matrix, &sent).await {
+    match form.save(matrix, &sent, &asked).await {
         Ok(answer) => Ok(answer),
         Err(refusal) => form.render(Flash::refused(refusal, sent), ""),
     }

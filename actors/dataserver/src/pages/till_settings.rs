@@ -19,6 +19,7 @@ use serde_json::{Map, Value};
 use web::address::{escaped, with_query};
 use web::body::FormBody;
 use web::components::{PageLink, Panel};
+use web::forms::lenient::{EditAction, Lenient};
 use web::forms::{self, FormData};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
@@ -334,13 +335,14 @@ type SettingsPage = Page<ChangeCatalogue, CatalogueState>;
 async fn edited_section(
     page: &SettingsPage,
     open: &OpenSection,
+    action: EditAction,
     form_data: &mut FormData,
 ) -> Result<Option<Value>, HttpError> {
     let l10n = &page.l10n;
     let fields = open.fields(l10n);
     edit::require_fresh(l10n, &fields, Some(&open.form_values()), form_data)?;
 
-    let value = if edit::is_removal(form_data) {
+    let value = if action == EditAction::Remove {
         open.part.as_ref().and_then(SectionPart::removed)
     } else {
         let form = forms::read(l10n, &fields, form_data)?;
@@ -390,31 +392,39 @@ async fn require_known_goods(page: &SettingsPage, part: &SectionPart, form: &Val
     Err(HttpError::against_rules(page.l10n.tr_with("part-unknown-goods", [("given", sheets::excerpt(&name).into())])))
 }
 
+/// Its other fields follow from the section's schema.
+#[derive(Deserialize)]
+pub struct SectionForm {
+    #[serde(rename = "do")]
+    action: EditAction,
+    store: String,
+}
+
 pub async fn save(
     page: SettingsPage,
     section: Path<String>,
     query: Query<SettingsQuery>,
-    FormBody(mut form_data): FormBody<FormData>,
+    FormBody(mut form): FormBody<Lenient<SectionForm>>,
 ) -> HttpResult {
     let kind = find_section(&page.l10n, &section)?;
-    let store = parse_store(forms::text(&form_data, "store"))?;
+    let store = parse_store(&form.store)?;
     let key = SettingsKey { section: kind.name.to_owned(), store: store.clone() };
     let version = RowVersion::read(&page.reader, TILL_SETTINGS, &key.to_string()).await.map_err(failed)?;
     let mut open = OpenSection::read(&page, kind, store, &query.part).await?;
     // Programs post a deep section whole, in the one field that its form had in the releases.
-    if forms::texts(&form_data, "json").next().is_some() {
+    if form.has("json") {
         open.part = None;
     }
 
     let published = async {
-        let edit = match edited_section(&page, &open, &mut form_data).await? {
+        let edit = match edited_section(&page, &open, form.action, &mut form.pairs).await? {
             Some(value) => RowEdit::PutSettings(PutTillSettings { key, json: value.to_string() }),
             None => RowEdit::RemoveSettings(key),
         };
         page.change.edit(&page.l10n, &page.principal, Some(version), edit).await
     };
     if let Err(refusal) = published.await {
-        return render(&page, &open, FormState::Refused { form_data: &form_data, refusal: &refusal });
+        return render(&page, &open, FormState::Refused { form_data: &form.pairs, refusal: &refusal });
     }
     if open.path() == SCALES {
         let saved = in_force(&page.reader, kind, open.store.as_ref()).await.map_err(failed)?.value;

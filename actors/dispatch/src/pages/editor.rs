@@ -15,9 +15,9 @@ use std::sync::Arc;
 use strum::VariantArray;
 use web::address::with_query;
 use web::body::FormBody;
-use web::forms::lenient::Lenient;
+use web::forms::lenient::{ActionForm, EditAction, Lenient};
 use web::forms::picker::STORE_OPTIONS;
-use web::forms::{self, ACTION, Choice, Field, FieldKind, Form, FormData, button, choice};
+use web::forms::{self, Choice, Field, FieldKind, Form, FormData, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
@@ -68,15 +68,15 @@ pub(super) async fn page(page: EditorPage, query: Query<Lenient<ChannelQuery>>) 
 pub(super) async fn save(
     page: EditorPage,
     query: Query<Lenient<ChannelQuery>>,
-    FormBody(sent): FormBody<FormData>,
+    FormBody(sent): FormBody<ActionForm<EditAction>>,
 ) -> HttpResult {
     let open = OpenChannel::find(&page, &query).await?;
-    if let Some(stale) = open.form(&page.l10n).stale(&page.l10n, &sent).filter(|_| open.stored.is_some()) {
+    if let Some(stale) = open.form(&page.l10n).stale(&page.l10n, &sent.pairs).filter(|_| open.stored.is_some()) {
         return open.render(&page, stale);
     }
     match open.store(&page, &sent).await {
         Ok(next) => Ok(redirect(&next)),
-        Err(refusal) => open.render(&page, Flash::refused(refusal, sent)),
+        Err(refusal) => open.render(&page, Flash::refused(refusal, sent.pairs)),
     }
 }
 
@@ -204,9 +204,9 @@ impl OpenChannel {
     }
 
     /// Returns the address to go on to. For a new webhook it is the page that shows its secret.
-    async fn store(&self, page: &EditorPage, sent: &FormData) -> Result<String, HttpError> {
-        let is_removal = forms::text(sent, ACTION) == "remove" && self.stored.is_some();
-        let after = if is_removal { None } else { Some(self.read(page, sent)?) };
+    async fn store(&self, page: &EditorPage, sent: &ActionForm<EditAction>) -> Result<String, HttpError> {
+        let is_removal = sent.action == EditAction::Remove && self.stored.is_some();
+        let after = if is_removal { None } else { Some(self.read(page, &sent.pairs)?) };
         let edit = ChannelEdit { before: self.stored.as_ref(), after: after.as_ref() };
         let author = Author { who: &page.principal.name, at_ms: page.clock.now_ms() };
         let events = EventPublisher::new(Arc::new(page.outbox.clone()));

@@ -7,8 +7,8 @@ use serde_json::{Map, Value, json};
 use web::address::with_query;
 use web::body::FormBody;
 use web::components::{Panel, PanelRow};
-use web::forms::lenient::Lenient;
-use web::forms::{self, ACTION, Field, FieldKind, Form, FormData, button};
+use web::forms::lenient::{EditAction, Lenient};
+use web::forms::{self, Field, FieldKind, Form, FormData, button};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
@@ -24,6 +24,14 @@ use crate::partner_book::{PARTNERS_MAX, PartnerEdit, PartnerEditError};
 use crate::settings::{NAME_BYTES_MAX, PartnerAccessError, PartnerSettings, is_partner_name};
 
 type EditorPage = Page<ConnectSystems, Exchange>;
+
+/// Its other fields depend on the partner's format.
+#[derive(Deserialize)]
+pub(super) struct PartnerForm {
+    #[serde(rename = "do")]
+    action: EditAction,
+    name: String,
+}
 
 /// It names either a stored partner, or the format of a new one.
 #[derive(Deserialize)]
@@ -61,15 +69,15 @@ fn choose_format(page: &EditorPage) -> HttpResult {
 pub(super) async fn save(
     page: EditorPage,
     query: Query<Lenient<PartnerEditorQuery>>,
-    FormBody(sent): FormBody<FormData>,
+    FormBody(sent): FormBody<Lenient<PartnerForm>>,
 ) -> HttpResult {
     let open = OpenPartner::find(&page, &query).await?;
-    if let Some(stale) = open.form(&page).stale(&page.l10n, &sent).filter(|_| !open.is_new()) {
+    if let Some(stale) = open.form(&page).stale(&page.l10n, &sent.pairs).filter(|_| !open.is_new()) {
         return open.render(&page, stale);
     }
     match open.store(&page, &sent).await {
         Ok(next) => Ok(redirect(&next)),
-        Err(refusal) => open.render(&page, Flash::refused(refusal, sent)),
+        Err(refusal) => open.render(&page, Flash::refused(refusal, sent.pairs)),
     }
 }
 
@@ -155,15 +163,15 @@ impl OpenPartner {
     }
 
     /// Returns the address to go on to.
-    async fn store(&self, page: &EditorPage, sent: &FormData) -> Result<String, HttpError> {
+    async fn store(&self, page: &EditorPage, sent: &Lenient<PartnerForm>) -> Result<String, HttpError> {
         let l10n = &page.l10n;
-        let name = if self.is_new() { forms::text(sent, "name") } else { &self.name };
+        let name = if self.is_new() { sent.name.as_str() } else { &self.name };
         if !is_partner_name(name) {
             let reason = l10n.tr_with("partner-bad-name", [("max", NAME_BYTES_MAX.into())]);
             return Err(HttpError::about_field("name", &reason));
         }
-        let is_removal = forms::text(sent, ACTION) == "remove" && !self.is_new();
-        let after = if is_removal { Value::Null } else { self.read(page, sent)? };
+        let is_removal = sent.action == EditAction::Remove && !self.is_new();
+        let after = if is_removal { Value::Null } else { self.read(page, &sent.pairs)? };
 
         let edit = PartnerEdit { name, before: &self.stored, after };
         let author = Author { who: &page.principal.name, at_ms: page.clock.now_ms() };

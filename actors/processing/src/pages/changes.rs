@@ -2,13 +2,16 @@
 
 use domain::ids::OperatorNumber;
 use domain::money::Money;
+use serde::Deserialize;
+use sheets::cell::plain_amount;
+use web::forms::lenient::Lenient;
 use web::forms::stale::is_stamped;
-use web::forms::{ACTION, Button, Field, FieldKind, Form, FormData, button, text};
+use web::forms::{Button, Field, FieldKind, Form, button};
 use web::page_layout::Flash;
 use web::texts::Localizer;
 
 use super::customer_view::CustomerView;
-use super::{choices, field, field_value, typed_amount};
+use super::{choices, field};
 use crate::desk::changes::{
     ChangeError, account_of, add_card, adjusted, card, name_of, replace_card, set_wallet, submit,
 };
@@ -24,21 +27,73 @@ use crate::machine::root::views::WalletNow;
 use crate::machine::root::{DeskAction, DeskOutcome, DeskRequest, PeopleError, Root};
 use crate::recovery::DeskChange;
 
+/// Each form of a customer's page sends some of these.
+#[derive(Deserialize)]
+pub(super) struct CustomerForm {
+    #[serde(rename = "do")]
+    pub(super) action: CustomerAction,
+    /// It names a correction or a transfer, so that a repeat is recognised.
+    pub(super) operation: String,
+    /// It is the number of the card that is changed.
+    card: String,
+    /// It is the number of a new card, or of another customer.
+    number: String,
+    name: String,
+    birthday: Option<String>,
+    day_max: Option<String>,
+    wallet: String,
+    asset: String,
+    limit: String,
+    brought_by: Option<String>,
+    tax_certificate: Option<String>,
+    merge: String,
+    amount: String,
+    reason: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum CustomerAction {
+    Block,
+    Unblock,
+    Rename,
+    AddCard,
+    BlockCard,
+    UnblockCard,
+    LimitCard,
+    ReplaceCard,
+    Wallet,
+    Brought,
+    Exempt,
+    Merge,
+    Unmerge,
+    Adjust,
+    Transfer,
+    Erase,
+    #[serde(other)]
+    Unknown,
+}
+
 fn action_button(l10n: &Localizer, value: &'static str, label: &str) -> Button {
     button(value, l10n.tr(label))
 }
 
 /// If the sent form would overwrite a change made since it was opened: that change. Nothing delays a block.
-pub(super) fn stale(l10n: &Localizer, notation: Notation, customer: &Customer, sent: &FormData) -> Option<Flash> {
-    let form = match text(sent, ACTION) {
-        "limit_card" | "unblock_card" => card_form(l10n, customer, ""),
-        "rename" => name_form(l10n, customer, ""),
-        "brought" => referrer_form(l10n, customer, ""),
-        "exempt" => exemption_form(l10n, customer, ""),
-        "wallet" => limit_form(l10n, notation, customer, ""),
+pub(super) fn stale(
+    l10n: &Localizer,
+    notation: Notation,
+    customer: &Customer,
+    sent: &Lenient<CustomerForm>,
+) -> Option<Flash> {
+    let form = match sent.action {
+        CustomerAction::LimitCard | CustomerAction::UnblockCard => card_form(l10n, customer, ""),
+        CustomerAction::Rename => name_form(l10n, customer, ""),
+        CustomerAction::Brought => referrer_form(l10n, customer, ""),
+        CustomerAction::Exempt => exemption_form(l10n, customer, ""),
+        CustomerAction::Wallet => limit_form(l10n, notation, customer, ""),
         _ => return None,
     };
-    form.stale(l10n, sent)
+    form.stale(l10n, &sent.pairs)
 }
 
 fn card_field(l10n: &Localizer, customer: &Customer, label: &str) -> Field {
@@ -179,8 +234,8 @@ pub(super) fn unmerge_form(l10n: &Localizer, merge: u64, from: u64, path: &str) 
     .note(numbered(l10n, "merge-undo-note", from))
 }
 
-fn day_max(sent: &FormData) -> Result<Option<i64>, ChangeError> {
-    Ok(field_value(sent, "day_max").map(|_| amount(&typed_amount(sent, "day_max"))).transpose()?)
+fn day_max(sent: &Lenient<CustomerForm>) -> Result<Option<i64>, ChangeError> {
+    Ok(sent.day_max.as_deref().map(|typed| amount(&plain_amount(typed))).transpose()?)
 }
 
 pub(super) struct AppliedChange {
@@ -194,13 +249,13 @@ pub(super) fn apply(
     root: &mut Root,
     notation: Notation,
     owner: u64,
-    sent: &FormData,
+    sent: &Lenient<CustomerForm>,
     by: OperatorNumber,
     now: InputTime,
 ) -> Result<AppliedChange, ChangeError> {
-    let action = text(sent, ACTION);
-    let card_number = text(sent, "card");
-    let number = text(sent, "number");
+    let action = sent.action;
+    let card_number = sent.card.as_str();
+    let number = sent.number.as_str();
 
     if root.customer(owner).is_some_and(|customer| customer.erased) {
         return Err(PeopleError::Erased(owner).into());
@@ -208,16 +263,16 @@ pub(super) fn apply(
 
     root.mark_time(now);
     match action {
-        "block" => root.update_customer(owner, |customer| customer.blocked = true)?,
-        "unblock" => root.update_customer(owner, |customer| customer.blocked = false)?,
-        "rename" => rename(root, owner, sent)?,
-        "add_card" => add_card(root, owner, Card { day_max: day_max(sent)?, ..card(number.to_owned()) })?,
-        "block_card" | "unblock_card" => {
+        CustomerAction::Block => root.update_customer(owner, |customer| customer.blocked = true)?,
+        CustomerAction::Unblock => root.update_customer(owner, |customer| customer.blocked = false)?,
+        CustomerAction::Rename => rename(root, owner, sent)?,
+        CustomerAction::AddCard => add_card(root, owner, Card { day_max: day_max(sent)?, ..card(number.to_owned()) })?,
+        CustomerAction::BlockCard | CustomerAction::UnblockCard => {
             require_own_card(root, owner, card_number)?;
-            let state = if action == "block_card" { CardState::Blocked } else { CardState::Active };
+            let state = if action == CustomerAction::BlockCard { CardState::Blocked } else { CardState::Active };
             root.set_card(card_number, state)?;
         }
-        "limit_card" => {
+        CustomerAction::LimitCard => {
             require_own_card(root, owner, card_number)?;
             let limit = day_max(sent)?;
             root.update_customer(owner, |customer| {
@@ -226,34 +281,34 @@ pub(super) fn apply(
                 }
             })?;
         }
-        "replace_card" => {
+        CustomerAction::ReplaceCard => {
             require_own_card(root, owner, card_number)?;
             replace_card(root, card_number, number)?;
         }
-        "wallet" => {
-            let wallet = wallet_named(text(sent, "wallet")).ok_or(ChangeError::Wallet)?;
-            let asset = notation.asset_named(wallet, text(sent, "asset"))?.ok_or(ChangeError::Asset)?;
-            let limit = signed_amount(&typed_amount(sent, "limit"))?;
+        CustomerAction::Wallet => {
+            let wallet = wallet_named(&sent.wallet).ok_or(ChangeError::Wallet)?;
+            let asset = notation.asset_named(wallet, &sent.asset)?.ok_or(ChangeError::Asset)?;
+            let limit = signed_amount(&plain_amount(&sent.limit))?;
             set_wallet(root, owner, CustomerWallet { wallet, asset, limit })?;
         }
-        "brought" => {
-            let by = field_value(sent, "brought_by").map(|number| root.owner_of(number)).transpose()?;
+        CustomerAction::Brought => {
+            let by = sent.brought_by.as_deref().map(|number| root.owner_of(number)).transpose()?;
             root.update_customer(owner, |customer| customer.referred_by = by)?;
         }
-        "exempt" => {
-            let number = field_value(sent, "tax_certificate").map(str::to_owned);
+        CustomerAction::Exempt => {
+            let number = sent.tax_certificate.clone();
             root.update_customer(owner, |customer| customer.tax_certificate = number)?;
         }
-        "merge" => {
+        CustomerAction::Merge => {
             let other = root.owner_of(number)?;
             root.merge_customers(other, owner, now)?;
         }
-        "unmerge" => root.unmerge(text(sent, "merge").parse().map_err(|_| PeopleError::NoMerge)?, now)?,
-        "adjust" | "transfer" => return move_amount(root, owner, sent, by, now),
-        _ => return Err(ChangeError::Unknown),
+        CustomerAction::Unmerge => root.unmerge(sent.merge.parse().map_err(|_| PeopleError::NoMerge)?, now)?,
+        CustomerAction::Adjust | CustomerAction::Transfer => return move_amount(root, owner, sent, by, now),
+        CustomerAction::Erase | CustomerAction::Unknown => return Err(ChangeError::Unknown),
     }
 
-    let edited = root.customer(owner).filter(|_| !["merge", "unmerge"].contains(&action));
+    let edited = root.customer(owner).filter(|_| !matches!(action, CustomerAction::Merge | CustomerAction::Unmerge));
     Ok(AppliedChange { word: "saved", redo: edited.cloned().map(DeskChange::Edited) })
 }
 
@@ -264,13 +319,13 @@ fn require_own_card(root: &Root, owner: u64, number: &str) -> Result<(), PeopleE
     }
 }
 
-fn rename(root: &mut Root, owner: u64, sent: &FormData) -> Result<(), ChangeError> {
-    let name = name_of(text(sent, "name"))?;
-    let born = field_value(sent, "birthday").map(|text| birthday(text).ok_or(ChangeError::Birthday)).transpose()?;
+fn rename(root: &mut Root, owner: u64, sent: &Lenient<CustomerForm>) -> Result<(), ChangeError> {
+    let name = name_of(&sent.name)?;
+    let born = sent.birthday.as_deref().map(|text| birthday(text).ok_or(ChangeError::Birthday)).transpose()?;
     root.update_customer(owner, |customer| {
         customer.name = name;
         // Only a form that showed the birthday can clear it.
-        customer.birthday = if is_stamped(sent) { born } else { born.or(customer.birthday) };
+        customer.birthday = if is_stamped(&sent.pairs) { born } else { born.or(customer.birthday) };
     })?;
     Ok(())
 }
@@ -278,18 +333,18 @@ fn rename(root: &mut Root, owner: u64, sent: &FormData) -> Result<(), ChangeErro
 fn move_amount(
     root: &mut Root,
     owner: u64,
-    sent: &FormData,
+    sent: &Lenient<CustomerForm>,
     by: OperatorNumber,
     now: InputTime,
 ) -> Result<AppliedChange, ChangeError> {
-    let operation = operation_of(text(sent, "operation")).ok_or(ChangeError::OldPage)?;
-    let (wallet, asset) = wallet_of_key(text(sent, "wallet")).ok_or(ChangeError::Wallet)?;
-    let sum = typed_amount(sent, "amount");
-    let what = if text(sent, ACTION) == "adjust" {
+    let operation = operation_of(&sent.operation).ok_or(ChangeError::OldPage)?;
+    let (wallet, asset) = wallet_of_key(&sent.wallet).ok_or(ChangeError::Wallet)?;
+    let sum = plain_amount(&sent.amount);
+    let what = if sent.action == CustomerAction::Adjust {
         let account = account_of(root, owner, wallet, asset)?;
-        DeskAction::Adjust { account, amount: adjusted(&sum)?, reason: text(sent, "reason").to_owned() }
+        DeskAction::Adjust { account, amount: adjusted(&sum)?, reason: sent.reason.clone() }
     } else {
-        let other = root.owner_of(text(sent, "number"))?;
+        let other = root.owner_of(&sent.number)?;
         let from = account_of(root, owner, wallet, asset)?;
         let to = account_of(root, other, wallet, asset)?;
         DeskAction::Give2 { from, to, amount: amount(&sum)? }

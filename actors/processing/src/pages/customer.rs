@@ -8,13 +8,14 @@ use serde_json::Value;
 use web::body::FormBody;
 use web::components::KeyFigure;
 use web::contributions::{PageTopic, gather};
-use web::forms::FormData;
+use web::forms::lenient::Lenient;
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::rights::ViewAccounts;
 use web::texts::{Localizer, humanise};
 
+use super::changes::{CustomerAction, CustomerForm};
 use super::customer_view::CustomerView;
 use super::{
     AccountsState, PATH, ask, changes, customer_path, file_response, flash_for, list_localizer, list_section, log,
@@ -246,22 +247,22 @@ enum FormOutcome {
 pub(super) async fn change(
     page: Page<ChangeAccounts, AccountsState>,
     owner: Path<String>,
-    sent: FormBody<FormData>,
+    FormBody(form): FormBody<Lenient<CustomerForm>>,
 ) -> HttpResult {
     let number: u64 = owner.parse().map_err(|_| no_such_customer(&page.l10n))?;
-    let sent = sent.into_inner();
+    let sent = form.pairs.clone();
     let person = operator_of(&page);
-    if web::forms::text(&sent, web::forms::ACTION) == "erase" {
+    if form.action == CustomerAction::Erase {
         return match personal::erase(&page, number).await {
             Ok(()) => Ok(redirect(&format!("{}?done=saved", customer_path(number)))),
             Err(refusal) => draw(&page, &owner, &CustomerQuery::default(), Flash::refused(refusal, sent)).await,
         };
     }
 
-    let operation = operation_of(web::forms::text(&sent, "operation"));
+    let operation = operation_of(&form.operation);
     let ids = operation.map(|operation| operation.line(1)).into_iter().collect();
     let l10n = page.l10n;
-    let form = sent.clone();
+
     let notation = Notation::of(&page.site.directory());
     let changed = ask(&page, ids, move |root, now| {
         let customer = root.customer(number).ok_or_else(|| no_such_customer(&l10n))?;

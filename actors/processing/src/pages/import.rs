@@ -7,10 +7,11 @@ use std::cell::RefCell;
 use actix_web::HttpRequest;
 use actix_web::web::{Payload, Query};
 use db::trail::TrailAction;
-use imports::page::ImportPageParts;
+use imports::page::{ImportPageParts, ImportStepForm, UploadQuery};
 use imports::{FileOptions, FilePhase, FlowError, ImportFlow, ImportReport};
 use web::body::{self, BodyFormat, FormBody};
-use web::forms::{FormData, text};
+use web::forms::FormData;
+use web::forms::lenient::Lenient;
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
@@ -103,19 +104,19 @@ fn draw(page: &ImportPage, report: &ImportReport, flash: Flash) -> HttpResult {
 /// The page's script sends the file, and shows a refusal or follows the redirect.
 pub(super) async fn upload(
     page: ImportPage,
-    query: Query<FormData>,
+    query: Query<Lenient<UploadQuery>>,
     request: HttpRequest,
     payload: Payload,
 ) -> HttpResult {
     let file = file_of(&request, payload).await.map_err(HttpError::as_json)?;
     let options = FileOptions { preview: true, ..FileOptions::default() };
-    let begun = flow(&page, FileSender::Person).begin(text(&query, "name"), file, options).await;
+    let begun = flow(&page, FileSender::Person).begin(&query.name, file, options).await;
     begun.map_err(|error| refusal(&page, error).as_json())?;
     Ok(redirect(PATH))
 }
 
-pub(super) async fn submit(page: ImportPage, FormBody(form): FormBody<FormData>) -> HttpResult {
-    let outcome = if text(&form, imports::page::ID).is_empty() {
+pub(super) async fn submit(page: ImportPage, FormBody(form): FormBody<Lenient<ImportStepForm>>) -> HttpResult {
+    let outcome = if form.import.is_none() {
         short_form::submit(&page, &form).await
     } else {
         flow(&page, FileSender::Person).submit(&form).await

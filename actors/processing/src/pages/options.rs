@@ -3,8 +3,8 @@
 use actix_web::HttpResponse;
 use actix_web::web::Query;
 use domain::loyalty::phone;
-use web::forms::picker::{OPTIONS_MAX, PickerOption, VALUES_MAX};
-use web::forms::{FormData, text, texts};
+use web::forms::lenient::Lenient;
+use web::forms::picker::{OPTIONS_MAX, PickerOption, PickerQuery};
 use web::http_error::HttpResult;
 use web::page::Page;
 
@@ -14,11 +14,11 @@ use super::{AccountsState, query_root};
 use crate::rights::ChangeAccounts;
 
 /// It needs the right to change accounts, because the answer has whole card numbers.
-pub(super) async fn list(page: Page<ChangeAccounts, AccountsState>, query: Query<FormData>) -> HttpResult {
-    let numbers = Vec::from_iter(texts(&query, "value").take(VALUES_MAX).map(str::to_owned));
+pub(super) async fn list(page: Page<ChangeAccounts, AccountsState>, query: Query<Lenient<PickerQuery>>) -> HttpResult {
+    let numbers = query.values().to_vec();
     let is_search = numbers.is_empty();
     let customers: Vec<_> = if is_search {
-        let found = search_customers(&page, text(&query, "find")).await?;
+        let found = search_customers(&page, query.find()).await?;
         found.into_iter().filter(|customer| !customer.is_gift_card()).take(OPTIONS_MAX).collect()
     } else {
         query_root(&page, move |root, _| numbers.iter().flat_map(|number| root.numbered(number, 1)).collect()).await?

@@ -3,7 +3,8 @@
 use actix_web::web::Query;
 use domain::promotion::Promotion;
 use web::body::FormBody;
-use web::bulk::{BulkActions, PickedRows};
+use web::bulk::{BulkActions, BulkSelection, PickedRows};
+use web::forms::lenient::Lenient;
 use web::forms::{Form, FormData, button};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, redirect};
@@ -35,7 +36,7 @@ async fn unended<R: BookRecord>(page: &EditorPage, picked: &PickedRows<'_>) -> R
     Ok(found)
 }
 
-pub(super) async fn page<R: BookRecord>(page: EditorPage, query: Query<FormData>) -> HttpResult {
+pub(super) async fn page<R: BookRecord>(page: EditorPage, query: Query<Lenient<BulkSelection>>) -> HttpResult {
     let l10n = &page.l10n;
     let path = list_path::<R>();
     let picked = PickedRows::read(l10n, &query)?;
@@ -46,7 +47,10 @@ pub(super) async fn page<R: BookRecord>(page: EditorPage, query: Query<FormData>
     render(&page, &title, path, Flash::default(), vec![section.note(l10n.tr("bulk-end-note"))])
 }
 
-pub(super) async fn submit<R: BookRecord>(page: EditorPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
+pub(super) async fn submit<R: BookRecord>(
+    page: EditorPage,
+    FormBody(sent): FormBody<Lenient<BulkSelection>>,
+) -> HttpResult {
     for summary in unended::<R>(&page, &PickedRows::read(&page.l10n, &sent)?).await? {
         let id = u32::try_from(summary.id).map_err(HttpError::internal)?;
         page.end::<R>(&page.principal.name, id, None).await.map_err(|error| refusal(&page.l10n, error))?;

@@ -13,7 +13,7 @@ use web::address::with_query;
 use web::body::FormBody;
 use web::forms::lenient::Lenient;
 use web::forms::picker::{CUSTOMER_OPTIONS, STORE_OPTIONS};
-use web::forms::{ACTION, Field, FieldKind, Form, FormData, button, text};
+use web::forms::{Field, FieldKind, Form, button};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, Section, redirect};
 
@@ -107,31 +107,47 @@ pub(super) async fn page(page: EditorPage, query: Query<Lenient<TargetGroupQuery
     render_form(&page, &query, read_form(&page, &query).await?, Flash::default())
 }
 
+#[derive(Deserialize)]
+pub(super) struct TargetGroupForm {
+    #[serde(rename = "do")]
+    action: TargetGroupAction,
+    name: String,
+    members: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum TargetGroupAction {
+    Delete,
+    #[serde(other)]
+    Save,
+}
+
 pub(super) async fn save(
     page: EditorPage,
     query: Query<Lenient<TargetGroupQuery>>,
-    FormBody(sent): FormBody<FormData>,
+    FormBody(sent): FormBody<Lenient<TargetGroupForm>>,
 ) -> HttpResult {
     let form = read_form(&page, &query).await?;
-    if let Some(stale) = form.stale(&page.l10n, &sent) {
+    if let Some(stale) = form.stale(&page.l10n, &sent.pairs) {
         return render_form(&page, &query, form, stale);
     }
     match page.change_groups(&page.principal.name, |all| edited(&page, &query, &sent, all)).await {
         Ok(()) => Ok(redirect(&format!("{GROUPS}?done=publish"))),
-        Err(error) => render_form(&page, &query, form, Flash::refused(refusal(&page.l10n, error), sent)),
+        Err(error) => render_form(&page, &query, form, Flash::refused(refusal(&page.l10n, error), sent.pairs)),
     }
 }
 
 fn edited(
     page: &EditorPage,
     query: &TargetGroupQuery,
-    sent: &FormData,
+    sent: &TargetGroupForm,
     mut all: TargetGroups,
 ) -> Result<TargetGroups, ValidationError> {
     let groups = query.of.groups_in(&mut all);
     let earlier = groups.remove(&query.name).unwrap_or_default();
-    if text(sent, ACTION) != "delete" {
-        let name = if query.name.is_empty() { text(sent, "name") } else { &query.name };
+    if sent.action == TargetGroupAction::Save {
+        let name = if query.name.is_empty() { sent.name.as_str() } else { &query.name };
         let directory = page.directory();
         // Lists of places have these signs between their entries.
         if groups.contains_key(name) || directory.stores.contains_key(name) || name.contains([',', ';', ':']) {
@@ -148,10 +164,7 @@ fn edited(
                     .ok_or_else(|| validation_error!("stores", "bad-store", given = typed))
             }
         };
-        groups.insert(
-            name.to_owned(),
-            typed::list(text(sent, "members"), &[',', ';']).map(member).collect::<Result<_, _>>()?,
-        );
+        groups.insert(name.to_owned(), typed::list(&sent.members, &[',', ';']).map(member).collect::<Result<_, _>>()?);
     }
     Ok(all)
 }

@@ -5,15 +5,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use actix_web::HttpResponse;
 use actix_web::web::Query;
 use messages::v1::settings::{Loyalty, SettingsSection, TILL_SETTINGS};
-use web::forms::FormData;
-use web::forms::picker::{PickerOption, options_for};
+use web::forms::lenient::Lenient;
+use web::forms::picker::{PickerOption, PickerQuery, options_for};
 use web::http_error::HttpResult;
 
 use super::{EditorPage, refusal};
 use crate::book::{BookError, PromotionBook};
 use crate::catalogue;
 
-pub(super) async fn options(page: EditorPage, query: Query<FormData>) -> HttpResult {
+pub(super) async fn options(page: EditorPage, query: Query<Lenient<PickerQuery>>) -> HttpResult {
     let zones = page.groups().await.map_err(|error| refusal(&page.l10n, error))?.zones;
     let zones = zones.into_iter().map(|(name, stores)| PickerOption {
         value: name.clone(),
@@ -35,7 +35,7 @@ pub(super) async fn audiences(book: &PromotionBook) -> Result<BTreeSet<String>, 
     Ok(book.groups().await?.customers.into_keys().chain(tiers.map(|tier| tier.name)).collect())
 }
 
-pub(super) async fn audience_options(page: EditorPage, query: Query<FormData>) -> HttpResult {
+pub(super) async fn audience_options(page: EditorPage, query: Query<Lenient<PickerQuery>>) -> HttpResult {
     let names = audiences(&page).await.map_err(|error| refusal(&page.l10n, error))?;
     let options = names.into_iter().map(|name| PickerOption { value: name.clone(), label: name, note: String::new() });
     Ok(HttpResponse::Ok().json(options_for(&query, options)))

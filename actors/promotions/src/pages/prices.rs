@@ -10,12 +10,13 @@ use domain::validation::{ValidationError, check_count};
 use domain::validation_error;
 use domain::word::word_of;
 use messages::v1::catalogue::ITEMS;
+use serde::Deserialize;
 use serde_json::json;
 use strum::VariantArray;
 use web::body::FormBody;
-use web::forms::lenient::Lenient;
+use web::forms::lenient::{self, Lenient, Untrimmed};
 use web::forms::picker::{GOODS_OPTIONS, VALUES_MAX};
-use web::forms::{self, Field, FieldKind, Form, FormData, button, choice};
+use web::forms::{Field, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
@@ -86,9 +87,16 @@ fn in_table(invalid: ValidationError, row_index: Option<usize>) -> ValidationErr
     ValidationError { field, ..invalid }
 }
 
+#[derive(Deserialize)]
+struct PriceTableForm {
+    /// The trimmed text would have lost the empty cells with which its first line begins.
+    rows: Untrimmed,
+    confirm_packs: String,
+}
+
 /// The packs that a draft has already were agreed to when they were entered.
-async fn doubtful_packs(book: &PromotionBook, id: u32, sent: &FormData) -> Result<DoubtfulPacks, BookError> {
-    if !matches!(forms::text(sent, CONFIRM_PACKS), "" | "false") {
+async fn doubtful_packs(book: &PromotionBook, id: u32, sent: &PriceTableForm) -> Result<DoubtfulPacks, BookError> {
+    if !matches!(sent.confirm_packs.as_str(), "" | "false") {
         return Ok(DoubtfulPacks::AsPacks);
     }
     let stored = if id == 0 { Vec::new() } else { book.get::<PriceDocument>(id).await?.record.rows };
@@ -102,8 +110,8 @@ async fn read(
     form: &Lenient<RecordForm>,
 ) -> Result<PriceDocument, BookError> {
     let currency = book.directory().currency().map(|currency| currency.code.as_str());
-    // The trimmed field would have lost the empty cells with which its first line begins.
-    let pasted = form.pairs.iter().find(|(name, _)| name == "rows").map_or(&form.rows, |(_, text)| text).clone();
+    let table: PriceTableForm = lenient::read(&form.pairs);
+    let pasted = table.rows.0.clone();
     let reading = tokio::task::spawn_blocking(move || lines::of_pasted(&pasted, currency));
     let read = reading.await.unwrap_or_else(|error| Err(validation_error!("", "bad-sheet-unreadable", why = error)));
     let mut lines = read.map_err(|invalid| in_table(invalid, None))?;
@@ -116,7 +124,7 @@ async fn read(
         notation: PriceNotation::Typed(*l10n),
         currency,
         ending: form.ending.parse::<Money>().ok().filter(|ending| ENDINGS.contains(&ending.minor())),
-        packs: doubtful_packs(book, id, &form.pairs).await?,
+        packs: doubtful_packs(book, id, &table).await?,
         priced: BTreeMap::new(),
     };
     let mut rows = Vec::new();

@@ -58,7 +58,6 @@ pub(super) struct RecordForm {
     pub(super) kind: String,
     /// Only a price document has this field and those below.
     pub(super) price_kind: String,
-    pub(super) rows: String,
     #[serde(deserialize_with = "filled_rows")]
     pub(super) picked: Vec<PickedPrice>,
     pub(super) ending: String,

@@ -13,7 +13,8 @@ use messages::v1::catalogue::{ITEMS, Item};
 use serde::Deserialize;
 use web::address::escaped;
 use web::body::FormBody;
-use web::forms::{self, FormData};
+use web::forms::FormData;
+use web::forms::lenient::{Lenient, Repeated, parsed};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, redirect};
@@ -113,12 +114,18 @@ pub(super) struct LabelSheet {
     pub(super) codes: Vec<ItemCode>,
 }
 
+#[derive(Deserialize)]
+pub struct LabelSheetFields {
+    #[serde(deserialize_with = "parsed")]
+    version: Option<u64>,
+    #[serde(rename = "code")]
+    codes: Repeated,
+}
+
 impl LabelSheet {
-    fn read(l10n: &Localizer, fields: &FormData) -> Result<LabelSheet, HttpError> {
-        let version = forms::text(fields, "version").parse();
-        let version = version.map_err(|_| HttpError::bad_request(l10n.tr("sheet-unversioned")))?;
-        let codes = fields.iter().filter(|(name, _)| name == "code").take(SHEET_LABELS);
-        Ok(LabelSheet { version, codes: codes.map(|(_, code)| ItemCode(code.clone())).collect() })
+    fn read(l10n: &Localizer, fields: &LabelSheetFields) -> Result<LabelSheet, HttpError> {
+        let version = fields.version.ok_or_else(|| HttpError::bad_request(l10n.tr("sheet-unversioned")))?;
+        Ok(LabelSheet { version, codes: fields.codes.iter().take(SHEET_LABELS).cloned().map(ItemCode).collect() })
     }
 
     fn address(&self) -> String {
@@ -153,12 +160,12 @@ pub async fn next_sheet(page: LabelsPage) -> HttpResult {
     Ok(redirect(&format!("{PATH}/sheet{}", sheet.address())))
 }
 
-pub async fn sheet(page: LabelsPage, query: Query<FormData>) -> HttpResult {
+pub async fn sheet(page: LabelsPage, query: Query<Lenient<LabelSheetFields>>) -> HttpResult {
     let sheet = LabelSheet::read(&page.l10n, &query)?;
     page.render(&page.tr("sheet-title"), PATH, &LabelsTemplate { l10n: &page.l10n, sheet, refusal: None })
 }
 
-pub async fn sheet_picture(page: LabelsPage, query: Query<FormData>) -> HttpResult {
+pub async fn sheet_picture(page: LabelsPage, query: Query<Lenient<LabelSheetFields>>) -> HttpResult {
     let l10n = &page.l10n;
     let sheet = LabelSheet::read(l10n, &query)?;
     let items = load_items(&page, &sheet.codes).await?;
@@ -171,7 +178,7 @@ pub async fn sheet_picture(page: LabelsPage, query: Query<FormData>) -> HttpResu
 }
 
 /// Confirm that these labels are on the shelves.
-pub async fn hang(page: LabelsPage, form: FormBody<FormData>) -> HttpResult {
+pub async fn hang(page: LabelsPage, form: FormBody<Lenient<LabelSheetFields>>) -> HttpResult {
     let l10n = &page.l10n;
     let sheet = LabelSheet::read(&page.l10n, &form)?;
     match mark_replaced(&page, &sheet).await {

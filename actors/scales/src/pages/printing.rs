@@ -13,12 +13,13 @@ use actix_web::web::{Query, block};
 use devices::label_printer::zpl::ZplJob;
 use domain::ids::ItemCode;
 use web::body::FormBody;
-use web::forms::{ACTION, FormData, text};
+use web::forms::FormData;
+use web::forms::lenient::Lenient;
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::Flash;
 use web::report::export::attachment;
 
-use self::form::PrintForm;
+use self::form::{PrintAction, PrintFields, PrintForm};
 use super::labels::{self, LabelSheet, LabelsPage, OutdatedItems, writer};
 use crate::printing::content::ItemLabelKind;
 use crate::printing::layout;
@@ -34,9 +35,9 @@ pub const OUTDATED: &str = "/labels/print?kind=shelf&outdated=true";
 /// No code, barcode or name of an item is longer.
 const SEARCH_CHARS_MAX: usize = 256;
 
-pub async fn page(page: LabelsPage, query: Query<FormData>) -> HttpResult {
+pub async fn page(page: LabelsPage, query: Query<Lenient<PrintFields>>) -> HttpResult {
     let mut form = PrintForm::read(&page, &query).await?;
-    if text(&query, "outdated") == "true" {
+    if query.outdated == Some(true) {
         let OutdatedItems { items, version } = labels::outdated_items(&page, ITEMS_MAX).await?;
         form.version = version;
         form.add_all(&page, items.into_iter().map(|item| item.code).collect())?;
@@ -44,9 +45,9 @@ pub async fn page(page: LabelsPage, query: Query<FormData>) -> HttpResult {
     view::render(&page, &form, Flash::default()).await
 }
 
-pub async fn preview(page: LabelsPage, query: Query<FormData>) -> HttpResult {
+pub async fn preview(page: LabelsPage, query: Query<Lenient<PrintFields>>) -> HttpResult {
     let form = PrintForm::read(&page, &query).await?;
-    let items = labels::load_items(&page, &[ItemCode(text(&query, "item").to_owned())]).await?;
+    let items = labels::load_items(&page, &[ItemCode(query.items.first().cloned().unwrap_or_default())]).await?;
     let item = items.first().ok_or_else(HttpError::no_such_page)?;
     let image = layout::draw(form.kind, &writer(&page).content(item), form.media());
     Ok(HttpResponse::Ok()
@@ -55,17 +56,17 @@ pub async fn preview(page: LabelsPage, query: Query<FormData>) -> HttpResult {
         .body(image.svg()))
 }
 
-pub async fn act(page: LabelsPage, sent: FormBody<FormData>) -> HttpResult {
+pub async fn act(page: LabelsPage, sent: FormBody<Lenient<PrintFields>>) -> HttpResult {
     let mut form = PrintForm::read(&page, &sent).await?;
-    let result = match text(&sent, ACTION) {
+    let result = match sent.action {
         _ if form.has_mistakes() => Err(HttpError::against_rules(page.tr("print-bad-copies"))),
-        "print" => print(&page, &form).await.map(Some),
-        "replaced" => mark_replaced(&page, &form).await.map(Some),
-        "download" => match zpl(&page, &form).await {
+        PrintAction::Print => print(&page, &form).await.map(Some),
+        PrintAction::Replaced => mark_replaced(&page, &form).await.map(Some),
+        PrintAction::Download => match zpl(&page, &form).await {
             Ok(job) => return Ok(file(&job)),
             Err(refusal) => Err(refusal),
         },
-        _ => add_found(&page, &mut form).await.map(|()| None),
+        PrintAction::AddFound => add_found(&page, &mut form).await.map(|()| None),
     };
     let flash = result.map_or_else(|refusal| Flash::refused(refusal, FormData::new()), Flash::done);
     view::render(&page, &form, flash).await

@@ -5,9 +5,11 @@ use actix_web::{HttpRequest, HttpResponse};
 use chrono::{DateTime, FixedOffset};
 use domain::quantity::Quantity;
 use sea_orm::DbErr;
+use serde::Deserialize;
 use web::address::with_query;
 use web::components::KeyFigure;
-use web::forms::{Field, FieldKind, Form, FormData, text};
+use web::forms::lenient;
+use web::forms::{Field, FieldKind, Form};
 use web::http_error::HttpError;
 use web::page::Page;
 use web::page::relay::RelayedRequest;
@@ -21,27 +23,36 @@ use crate::stores::{StockAtStore, copy, waiting};
 
 pub(super) type StorePage = Page<(), StockAtStore>;
 
+/// A store without its line understands this much of the queries of the head office's pages.
+#[derive(Deserialize)]
+struct CutOffQuery {
+    format: String,
+    item: String,
+    q: String,
+    after: String,
+}
+
 /// Returns `None` for what only the head office can answer. That includes files, whose readers expect its columns.
 pub(super) async fn answer(
     page: &StorePage,
     visit: &RelayedRequest,
     request: &HttpRequest,
 ) -> Result<Option<HttpResponse>, HttpError> {
-    let query = &visit.query;
-    if visit.is_post || !text(query, "format").is_empty() || !page.may(ViewQuantities) {
+    let query: CutOffQuery = lenient::read(&visit.query);
+    if visit.is_post || !query.format.is_empty() || !page.may(ViewQuantities) {
         return Ok(None);
     }
     let Some(as_of) = copy::state(page.db()).await.map_err(HttpError::internal)?.as_of else { return Ok(None) };
     let searched = match visit.path.as_str() {
-        ITEM => text(query, "item"),
-        STOCK | DOCUMENTS => text(query, "q"),
-        SCAN_ITEMS if !text(query, "q").is_empty() => {
-            let found = phone::suggestions(page.db(), page.visited_at().date_naive(), text(query, "q")).await;
+        ITEM => &query.item,
+        STOCK | DOCUMENTS => &query.q,
+        SCAN_ITEMS if !query.q.is_empty() => {
+            let found = phone::suggestions(page.db(), page.visited_at().date_naive(), &query.q).await;
             return Ok(Some(found.map_err(HttpError::internal)?.respond_to(request).map_into_boxed_body()));
         }
         _ => return Ok(None),
     };
-    let layout = last_known(page, as_of, searched, query).await.map_err(HttpError::internal)?;
+    let layout = last_known(page, as_of, searched, &query.after).await.map_err(HttpError::internal)?;
     page.render_sheet(&page.tr("menu-stock"), STOCK, &layout).map(Some)
 }
 
@@ -49,7 +60,7 @@ async fn last_known(
     page: &StorePage,
     as_of: DateTime<FixedOffset>,
     searched: &str,
-    query: &FormData,
+    after: &str,
 ) -> Result<PageLayout, DbErr> {
     let l10n = &page.l10n;
     let as_of_ms = as_of.timestamp_millis();
@@ -64,7 +75,7 @@ async fn last_known(
         let count = waiting::count(page.db()).await?;
         notice.links.push((l10n.tr_with("waiting-link", [("count", count.into())]), WAITING.to_owned()));
     }
-    let levels = levels_section(page, searched, text(query, "after")).await?;
+    let levels = levels_section(page, searched, after).await?;
     Ok(PageLayout { figures, sections: vec![notice, levels], ..PageLayout::default() })
 }
 

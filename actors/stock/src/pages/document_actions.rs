@@ -28,11 +28,11 @@ pub(super) async fn act(
     FormBody(form): FormBody<Lenient<StockDraftForm>>,
 ) -> PageResult {
     let context = &StockContext::new(page.erase_right(), DOCUMENT, view);
-    if !web::forms::text(&form.pairs, imports::page::ID).is_empty() {
+    if form.import_step.import.is_some() {
         if !context.may_buy() {
             return Err(context.not_buying());
         }
-        return import::submit(context, &query, &form.pairs).await;
+        return import::submit(context, &query, &form.pairs.into()).await;
     }
     match apply(context, &query, &form).await {
         Ok(NextStep::Go(address)) => Ok(redirect(&address)),

@@ -10,6 +10,7 @@ use domain::validation::ValidationError;
 use domain::validation_error;
 use domain::vat::VatRate;
 use domain::word::word_of;
+use imports::page::ImportStepForm;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use strum::VariantArray;
@@ -64,6 +65,8 @@ pub(super) struct StockDraftForm {
     lines: Vec<LineRow>,
     /// If it is given, all variants of a matrix get it.
     matrix_price: String,
+    /// The import of a file into the draft posts to the same address.
+    pub(super) import_step: ImportStepForm,
 }
 
 impl StockDraftForm {

@@ -4,13 +4,14 @@
 
 use actix_web::web::{Path, Query};
 use domain::stock::document::{StockDocument, StockDocumentKind};
-use imports::page::ImportPageParts;
+use imports::page::{ImportPageParts, ImportStepForm};
 use imports::rest::ImportStepPath;
 use imports::{FilePhase, FlowError, ImportFlow, ImportReport, ImportWords};
+use serde::Deserialize;
 use web::address::with_query;
 use web::body::{BufferedBody, FormBody};
-use web::forms::lenient::Lenient;
-use web::forms::{FormData, text};
+use web::forms::lenient::{self, Lenient, parsed};
+use web::forms::text;
 use web::http_error::HttpError;
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
@@ -99,7 +100,11 @@ pub(super) async fn upload(
 }
 
 /// Takes the step that a form of the preview, or the button that undoes an import, has sent to a document.
-pub(super) async fn submit(context: &StockContext, query: &StockDocumentQuery, form: &FormData) -> PageResult {
+pub(super) async fn submit(
+    context: &StockContext,
+    query: &StockDocumentQuery,
+    form: &Lenient<ImportStepForm>,
+) -> PageResult {
     let draft = own_document(context, query.id).await?;
     let error = match flow(context, &draft).submit(form).await {
         Ok(report) if matches!(report.phase, FilePhase::Done | FilePhase::Undone) => {
@@ -116,6 +121,12 @@ pub(super) async fn submit(context: &StockContext, query: &StockDocumentQuery, f
     }
 }
 
+#[derive(Deserialize)]
+struct ImportTarget {
+    #[serde(deserialize_with = "parsed")]
+    document: Option<i64>,
+}
+
 pub(super) async fn api_upload(
     page: Page<KeepStock, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
@@ -123,7 +134,7 @@ pub(super) async fn api_upload(
 ) -> PageResult<JsonResponse<ImportReport>> {
     let context = &StockContext::new(page.erase_right(), API_IMPORT, view);
     let query = &context.view.pairs;
-    let draft = own_document(context, text(query, "document").parse().ok()).await?;
+    let draft = own_document(context, lenient::read::<ImportTarget>(query).document).await?;
     Ok(as_response(flow(context, &draft).answer_upload(query, &["document"], file.bytes).await))
 }
 
@@ -134,7 +145,7 @@ pub(super) async fn api_step(
 ) -> PageResult<JsonResponse<ImportReport>> {
     let context = &StockContext::new(page.erase_right(), API_IMPORT, view);
     let query = &context.view.pairs;
-    let draft = own_document(context, text(query, "document").parse().ok()).await?;
+    let draft = own_document(context, lenient::read::<ImportTarget>(query).document).await?;
     Ok(as_response(flow(context, &draft).answer_step(&path.step, query, &["document"]).await))
 }
 
@@ -165,7 +176,7 @@ pub(super) async fn recipes(page: Page<ManageStock, StockBackend>, view: Query<L
 pub(super) async fn submit_recipes(
     page: Page<ManageStock, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
-    FormBody(form): FormBody<FormData>,
+    FormBody(form): FormBody<Lenient<ImportStepForm>>,
 ) -> PageResult {
     let context = &StockContext::new(page.erase_right(), RECIPES, view);
     match context.stock().recipe_import(&context.principal.name).submit(&form).await {

@@ -11,8 +11,8 @@ use serde::Deserialize;
 use serde_json::json;
 use web::body::{self, BodyFormat, FormBody, JsonLimits, RequestBodyError};
 use web::components::PageLink;
-use web::forms::lenient::Lenient;
-use web::forms::{Field, FieldKind, Form, FormData, button, cell, text, texts};
+use web::forms::lenient::{EditAction, Lenient, Repeated};
+use web::forms::{Field, FieldKind, Form, button, cell};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::ReportBuilder;
@@ -179,11 +179,19 @@ async fn page(page: ManagerPage, id: Path<HallId>, query: Query<Lenient<HallQuer
     render(&page, *id, &hall, Flash::done(done))
 }
 
-fn read_design(l10n: &Localizer, before: &HallDesign, sent: &FormData) -> Result<HallDesign, HttpError> {
+#[derive(Deserialize)]
+struct HallForm {
+    #[serde(rename = "do")]
+    action: EditAction,
+    #[serde(rename = "drawing.row")]
+    row_names: Repeated,
+}
+
+fn read_design(l10n: &Localizer, before: &HallDesign, sent: &Lenient<HallForm>) -> Result<HallDesign, HttpError> {
     // Typed rows replace the plan, however it was made.
-    let has_rows = texts(sent, "drawing.row").any(|row| !row.is_empty());
+    let has_rows = sent.row_names.iter().any(|row| !row.is_empty());
     let mut design = if has_rows { HallDesign::default() } else { before.clone() };
-    let values = read(l10n, &fields(l10n, &design), sent)?;
+    let values = read(l10n, &fields(l10n, &design), &sent.pairs)?;
     design.name = cell(&values, "name").unwrap_or_default();
     design.standing = read_grid(l10n, STANDING, &values)?;
     if is_placed_freely(&design) {
@@ -197,18 +205,18 @@ fn read_design(l10n: &Localizer, before: &HallDesign, sent: &FormData) -> Result
     Ok(design)
 }
 
-async fn save(page: ManagerPage, id: Path<HallId>, FormBody(sent): FormBody<FormData>) -> HttpResult {
+async fn save(page: ManagerPage, id: Path<HallId>, FormBody(sent): FormBody<Lenient<HallForm>>) -> HttpResult {
     let id = *id;
     let l10n = &page.l10n;
     let hall = find_hall(&page, id).await?;
-    if text(&sent, "do") == "remove" && id != NEW {
+    if sent.action == EditAction::Remove && id != NEW {
         let design = HallDesign { is_removed: true, ..hall.design.clone() };
         return match change_venue(&page, move |venue, now| venue.put_hall(Some(id), design, now)).await {
             Ok(_) => Ok(redirect(PATH)),
-            Err(refusal) => render(&page, id, &hall, Flash::refused(refusal, sent)),
+            Err(refusal) => render(&page, id, &hall, Flash::refused(refusal, sent.pairs)),
         };
     }
-    if let Some(stale) = form(l10n, id, &hall).stale(l10n, &sent) {
+    if let Some(stale) = form(l10n, id, &hall).stale(l10n, &sent.pairs) {
         return render(&page, id, &hall, stale);
     }
 
@@ -218,7 +226,7 @@ async fn save(page: ManagerPage, id: Path<HallId>, FormBody(sent): FormBody<Form
     };
     match saved.await {
         Ok(id) => Ok(redirect(&format!("{PATH}/{id}?done=save"))),
-        Err(refusal) => render(&page, id, &hall, Flash::refused(refusal, sent)),
+        Err(refusal) => render(&page, id, &hall, Flash::refused(refusal, sent.pairs)),
     }
 }
 

@@ -1,11 +1,13 @@
 //! The page that says what a move of sessions will do, and asks before it is made.
 
+use serde::Deserialize;
 use std::collections::BTreeSet;
+use web::forms::lenient;
 
 use actix_web::HttpResponse;
 use askama::Template;
 use chrono::NaiveDate;
-use web::forms::{FormData, text};
+use web::forms::FormData;
 use web::http_error::HttpError;
 use web::idempotency::FORM_ID;
 use web::page_layout::{PageLayout, Section};
@@ -21,6 +23,11 @@ use crate::venue::planning::SessionEdit;
 
 /// Our forms send this hidden field. The answer leaves it out, and so do scripts, which cannot answer a question.
 pub(super) const ASK_FIRST: &str = "ask_first";
+
+#[derive(Deserialize)]
+struct QuestionWish {
+    ask_first: bool,
+}
 
 pub(super) struct MoveRequest<'a> {
     pub(super) sessions: &'a BTreeSet<SessionId>,
@@ -59,7 +66,7 @@ pub(super) async fn ask<D: ScheduleDesk>(
     page: &D,
     request: MoveRequest<'_>,
 ) -> Result<Option<HttpResponse>, HttpError> {
-    if text(request.sent, ASK_FIRST).is_empty() {
+    if !lenient::read::<QuestionWish>(request.sent).ask_first {
         return Ok(None);
     }
     let planned = page.schedule(NaiveDate::MIN..NaiveDate::MAX).await?;

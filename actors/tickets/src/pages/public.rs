@@ -16,7 +16,6 @@ use chrono::NaiveDate;
 use serde::Deserialize;
 use uuid::Uuid;
 use web::body::FormBody;
-use web::forms::FormData;
 use web::forms::lenient::{Lenient, parsed};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::redirect;
@@ -36,7 +35,7 @@ use crate::wire::BookingRequest;
 use front::VenueFront;
 use listing::{ListingTemplate, ProgrammeDay, SeatShortage, first_day};
 use offer::{SessionOffer, TicketWish};
-use views::{SeatBookingTemplate, SeatOrderTemplate, SeatsQuoteView, read_wish};
+use views::{SeatBookingTemplate, SeatOrderForm, SeatOrderTemplate, SeatsQuoteView, read_wish};
 
 const PATH: &str = "/book";
 
@@ -133,7 +132,12 @@ impl PublicVisit {
         self.front.render(&self.front.l10n.tr("book-title"), refusal, &[self.listing(day, None).await?])
     }
 
-    async fn render_session(&self, id: SessionId, sent: &FormData, refusal: Option<&HttpError>) -> HttpResult {
+    async fn render_session(
+        &self,
+        id: SessionId,
+        sent: &Lenient<SeatOrderForm>,
+        refusal: Option<&HttpError>,
+    ) -> HttpResult {
         let offer = match self.offer(id).await {
             Ok(offer) if self.front.offers(&self.programme, &offer.session, self.now) => offer,
             Ok(_) => {
@@ -181,7 +185,7 @@ async fn list(server: Data<TicketServer>, request: HttpRequest, query: Query<Len
 }
 
 async fn page(server: Data<TicketServer>, request: HttpRequest, id: Path<SessionId>) -> HttpResult {
-    PublicVisit::begin(server, &request).await?.render_session(*id, &FormData::new(), None).await
+    PublicVisit::begin(server, &request).await?.render_session(*id, &Lenient::default(), None).await
 }
 
 async fn seats(server: Data<TicketServer>, request: HttpRequest, id: Path<SessionId>) -> HttpResult {
@@ -194,7 +198,7 @@ async fn quote(
     server: Data<TicketServer>,
     request: HttpRequest,
     id: Path<SessionId>,
-    sent: Query<FormData>,
+    sent: Query<Lenient<SeatOrderForm>>,
 ) -> HttpResult {
     let visit = PublicVisit::begin(server, &request).await?;
     let offer = visit.offer(*id).await.map_err(HttpError::as_json)?;
@@ -204,23 +208,11 @@ async fn quote(
     }
 }
 
-#[derive(Deserialize)]
-struct BookingForm {
-    #[serde(deserialize_with = "parsed")]
-    id: Option<Uuid>,
-    /// The form of earlier releases has one count and one tariff for all seats.
-    #[serde(deserialize_with = "parsed")]
-    count: Option<usize>,
-    zone: String,
-    tariff: String,
-    name: String,
-}
-
 async fn book(
     server: Data<TicketServer>,
     request: HttpRequest,
     id: Path<SessionId>,
-    FormBody(form): FormBody<Lenient<BookingForm>>,
+    FormBody(form): FormBody<Lenient<SeatOrderForm>>,
 ) -> HttpResult {
     let visit = PublicVisit::begin(server, &request).await?;
     let booking = BookingRequest {
@@ -234,9 +226,9 @@ async fn book(
         avoids_orphans: true,
         ..BookingRequest::default()
     };
-    match visit.reserve(booking, read_wish(&form.pairs)).await {
+    match visit.reserve(booking, read_wish(&form)).await {
         Ok(booking) => Ok(redirect(&format!("/booking/{}", booking.id))),
-        Err(refusal) => visit.render_session(*id, &form.pairs, Some(&refusal)).await,
+        Err(refusal) => visit.render_session(*id, &form, Some(&refusal)).await,
     }
 }
 

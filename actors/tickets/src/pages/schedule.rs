@@ -10,8 +10,8 @@ use domain::validation::ValidationError;
 use domain::{require, validation_error};
 use serde::Deserialize;
 use web::body::FormBody;
-use web::forms::lenient::{Lenient, parsed};
-use web::forms::{Field, FieldKind, Form, FormData, button, cell, choice, rows_of, text};
+use web::forms::lenient::{self, Lenient, parsed};
+use web::forms::{Field, FieldKind, Form, FormData, button, cell, choice, rows_of};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::texts::Localizer;
@@ -46,6 +46,11 @@ fn fields(l10n: &Localizer, programme: &Programme, today: NaiveDate) -> Vec<Fiel
     ]
 }
 
+#[derive(Deserialize)]
+struct ChosenSessions {
+    sessions: String,
+}
+
 pub(super) async fn render(page: &impl ScheduleDesk, from: Option<NaiveDate>, flash: Flash) -> HttpResult {
     let l10n = page.l10n();
     let path = page.week_path();
@@ -73,7 +78,8 @@ pub(super) async fn render(page: &impl ScheduleDesk, from: Option<NaiveDate>, fl
     }
     let mut sections = vec![head];
     if !week.schedule.cards.is_empty() {
-        sections.push(week.section(page, text(&flash.form_data, "sessions"))?);
+        let ChosenSessions { sessions } = lenient::read(&flash.form_data);
+        sections.push(week.section(page, &sessions)?);
     }
     page.render_week(PageLayout { flash, sections, ..PageLayout::default() }).await
 }

@@ -9,8 +9,8 @@ use domain::ids::TillId;
 use serde::Deserialize;
 use strum::VariantArray;
 use web::body::FormBody;
-use web::forms::lenient::{Lenient, parsed};
-use web::forms::{Field, FieldKind, Form, button, choice, text};
+use web::forms::lenient::{self, Lenient, parsed};
+use web::forms::{Field, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::ReportBuilder;
@@ -141,6 +141,11 @@ fn read_overview(venue: &Venue, id: SessionId, now: VenueTime) -> Result<Session
     })
 }
 
+#[derive(Deserialize)]
+struct ChosenSeats {
+    seats: String,
+}
+
 async fn render(page: &ManagerPage, id: SessionId, seat: Option<SeatNo>, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
     let here = format!("{}/{id}", schedule::PATH);
@@ -160,7 +165,7 @@ async fn render(page: &ManagerPage, id: SessionId, seat: Option<SeatNo>, flash: 
     let mut seats = Section::new(programme.hall_name(session.hall)).note(l10n.tr("session-help"));
     let live = Some((format!("{here}/seats"), map));
     let prices = Some((&*programme.setup, session.scale.as_str()));
-    let chosen = text(&flash.form_data, SEATS);
+    let chosen = &lenient::read::<ChosenSeats>(&flash.form_data).seats;
     seats.html =
         PlanTemplate { l10n, plan: &plan, live, states: SeatState::VARIANTS, is_for_manager: true, prices, chosen }
             .html()?;

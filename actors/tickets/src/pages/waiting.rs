@@ -11,7 +11,7 @@ use program::mail::OutgoingMail;
 use serde::Deserialize;
 use uuid::Uuid;
 use web::body::FormBody;
-use web::forms::{FormData, text};
+use web::forms::lenient::Lenient;
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::redirect;
 use web::routes::{GuardedRoute, get, post};
@@ -20,7 +20,7 @@ use web::texts::language_of;
 use super::public::front::VenueFront;
 use super::public::html;
 use super::public::offer::{SessionOffer, TicketWish};
-use super::public::views::{SeatOrderTemplate, read_wish};
+use super::public::views::{SeatOrderForm, SeatOrderTemplate, read_wish};
 use super::storefront::{ShopVisit, for_buyers};
 use crate::VenueTime;
 use crate::programme::{Programme, Session, SessionId};
@@ -105,23 +105,23 @@ impl LineVisit {
         self.visit.front.l10n.tr_with("waiting-help", [("minutes", minutes.into())])
     }
 
-    fn render(&self, sent: &FormData, refusal: Option<&HttpError>) -> HttpResult {
+    fn render(&self, sent: &Lenient<SeatOrderForm>, refusal: Option<&HttpError>) -> HttpResult {
         let LineVisit { visit, programme, offer, .. } = self;
         let front = &visit.front;
         let order = SeatOrderTemplate { front, programme, offer, id: self.id, sale: None, sent, now: self.now };
-        let form = JoiningTemplate { order, form_id: secret_id(), email: text(sent, "email"), help: self.help() };
+        let form = JoiningTemplate { order, form_id: secret_id(), email: &sent.email, help: self.help() };
         visit.render(&front.l10n.tr("waiting-title"), refusal, &[html(&form)?])
     }
 
-    fn read_guest(&self, request: &HttpRequest, sent: &FormData) -> WaitingGuest {
+    fn read_guest(&self, request: &HttpRequest, sent: &Lenient<SeatOrderForm>) -> WaitingGuest {
         let TicketWish { tariffs, zone, .. } = read_wish(sent);
         WaitingGuest {
-            id: text(sent, "id").parse().unwrap_or_else(|_| secret_id()),
+            id: sent.id.unwrap_or_else(secret_id),
             purchase: secret_id(),
             store: self.visit.store.clone(),
             buyer: TicketBuyer {
                 name: String::new(),
-                email: text(sent, "email").trim().to_owned(),
+                email: sent.email.clone(),
                 language: self.visit.front.l10n.language(),
                 visitor: Some(crate::digest(&web::client::address(request))),
             },
@@ -152,14 +152,14 @@ impl LineVisit {
 }
 
 async fn form(shop: Data<TicketShop>, request: HttpRequest, path: Path<LinePath>) -> HttpResult {
-    LineVisit::begin(shop, &request, &path).await?.render(&FormData::new(), None)
+    LineVisit::begin(shop, &request, &path).await?.render(&Lenient::default(), None)
 }
 
 async fn join(
     shop: Data<TicketShop>,
     request: HttpRequest,
     path: Path<LinePath>,
-    FormBody(sent): FormBody<FormData>,
+    FormBody(sent): FormBody<Lenient<SeatOrderForm>>,
 ) -> HttpResult {
     let line = LineVisit::begin(shop.clone(), &request, &path).await?;
     let guest = line.read_guest(&request, &sent);

@@ -6,9 +6,9 @@ use serde::Deserialize;
 use serde_json::json;
 use web::address::with_query;
 use web::body::FormBody;
-use web::forms::lenient::Lenient;
+use web::forms::lenient::{EditAction, Lenient};
 use web::forms::picker::STORE_OPTIONS;
-use web::forms::{ACTION, Field, FieldKind, Form, FormData, button, choice, text};
+use web::forms::{Field, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, Section, redirect};
 use web::rights::Role;
@@ -16,7 +16,7 @@ use web::table::{Cell, TableOf};
 
 use super::{GROUPS, administrator, refusal, render, stores_text};
 use crate::pages::AdminPage;
-use crate::pages::grants::{AccessGrant, role_name};
+use crate::pages::grants::{AccessGrant, GrantForm, role_name};
 use crate::sso::rules::{GroupGrant, GroupRules, ROLE_ORDER, STORE_MARK};
 use crate::sso::setup;
 
@@ -73,14 +73,23 @@ pub(super) async fn page(page: AdminPage, query: Query<Lenient<GroupRuleQuery>>)
     render_rules(&page, &rules, &query.rule, Flash::default())
 }
 
-async fn apply(page: &AdminPage, opened: &str, form: &FormData) -> Result<(), HttpError> {
+#[derive(Deserialize)]
+pub(super) struct GroupRuleForm {
+    #[serde(rename = "do")]
+    action: EditAction,
+    opened: GroupRuleQuery,
+    group: String,
+    grant: GrantForm,
+}
+
+async fn apply(page: &AdminPage, opened: &str, form: &GroupRuleForm) -> Result<(), HttpError> {
     let who = administrator(page)?;
-    let group = text(form, "group");
-    let grant = if text(form, ACTION) == "remove" { None } else { Some(AccessGrant::read(page, form)?) };
+
+    let grant = if form.action == EditAction::Remove { None } else { Some(AccessGrant::read(page, &form.grant)?) };
     let edit = |rules: &mut GroupRules| {
         require!(rules.remove(opened).is_some() || opened.is_empty(), "group", "bad-sso-rule-gone");
         if let Some(AccessGrant { role, stores, .. }) = grant {
-            let replaced = rules.insert(group.to_owned(), GroupGrant { role, stores: stores.into_iter().collect() });
+            let replaced = rules.insert(form.group.clone(), GroupGrant { role, stores: stores.into_iter().collect() });
             require!(replaced.is_none(), "group", "bad-sso-rule-twice");
         }
         Ok(())
@@ -88,15 +97,15 @@ async fn apply(page: &AdminPage, opened: &str, form: &FormData) -> Result<(), Ht
     setup::change_rules(&page.database, &page.site.directory(), who, edit).await.map_err(|error| refusal(page, error))
 }
 
-pub(super) async fn change(page: AdminPage, FormBody(form): FormBody<Lenient<GroupRuleQuery>>) -> HttpResult {
-    let opened = &form.rule;
+pub(super) async fn change(page: AdminPage, FormBody(form): FormBody<Lenient<GroupRuleForm>>) -> HttpResult {
+    let opened = &form.opened.rule;
     let rules = setup::read_rules(&page.database.reader).await.map_err(HttpError::internal)?;
     if let Some(stale) =
         rules.get(opened).and_then(|grant| edit_form(&page, opened, grant).stale(&page.l10n, &form.pairs))
     {
         return render_rules(&page, &rules, opened, stale);
     }
-    match apply(&page, opened, &form.pairs).await {
+    match apply(&page, opened, &form).await {
         Ok(()) => Ok(redirect(GROUPS)),
         Err(refusal) => render_rules(&page, &rules, opened, Flash::refused(refusal, form.pairs.clone())),
     }

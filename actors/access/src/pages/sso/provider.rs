@@ -1,9 +1,11 @@
 //! The page on which the identity provider is set up and tried.
 
 use actix_web::HttpRequest;
+use serde::Deserialize;
 use serde_json::json;
 use web::body::FormBody;
-use web::forms::{self, ACTION, Field, FieldKind, Form, FormData, button, text};
+use web::forms::lenient::ActionForm;
+use web::forms::{self, Field, FieldKind, Form, FormData, button};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, Section};
 
@@ -95,11 +97,24 @@ async fn remove(page: &AdminPage) -> Result<Flash, HttpError> {
     Ok(Flash::done(Some(page.tr("done"))))
 }
 
-pub(super) async fn change(page: AdminPage, request: HttpRequest, FormBody(form): FormBody<FormData>) -> HttpResult {
-    let outcome = match text(&form, ACTION) {
-        "check" => check(&page).await,
-        "remove" => remove(&page).await,
-        _ => save(&page, &form).await,
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum ProviderAction {
+    Check,
+    Remove,
+    #[serde(other)]
+    Save,
+}
+
+pub(super) async fn change(
+    page: AdminPage,
+    request: HttpRequest,
+    FormBody(form): FormBody<ActionForm<ProviderAction>>,
+) -> HttpResult {
+    let outcome = match form.action {
+        ProviderAction::Check => check(&page).await,
+        ProviderAction::Remove => remove(&page).await,
+        ProviderAction::Save => save(&page, &form.pairs).await,
     };
-    render_provider(&page, &request, outcome.unwrap_or_else(|refusal| Flash::refused(refusal, form))).await
+    render_provider(&page, &request, outcome.unwrap_or_else(|refusal| Flash::refused(refusal, form.pairs))).await
 }

@@ -2,23 +2,27 @@
 
 use std::collections::BTreeMap;
 
-use web::forms::{self, FormData};
+use web::forms::FormData;
+use web::forms::lenient::Lenient;
 
+use super::ImportStepForm;
 use crate::options::{COLUMN_QUESTION, NO_COLUMN};
 use crate::{FileOptions, ImportReport};
 
 /// Returns the options of `shown` with what the visitor has changed in its form.
-pub fn options_of(shown: &ImportReport, form: &FormData) -> FileOptions {
-    let typed = |name| Some(forms::text(form, name).to_owned()).filter(|text| !text.is_empty());
-    let skip_bad = typed("skip_bad").is_some();
-    let mut options =
-        FileOptions { skip_bad, encoding: typed("encoding"), sheet: typed("sheet"), ..shown.options.clone() };
+pub fn options_of(shown: &ImportReport, form: &Lenient<ImportStepForm>) -> FileOptions {
+    let mut options = FileOptions {
+        skip_bad: form.skip_bad,
+        encoding: form.encoding.clone(),
+        sheet: form.sheet.clone(),
+        ..shown.options.clone()
+    };
     if options.sheet_options() != shown.options.sheet_options() {
         // Another worksheet or encoding has other columns and rows.
         return FileOptions { map: Vec::new(), answer: Vec::new(), ..options };
     }
 
-    let mut new_fields = changed_columns(shown, form);
+    let mut new_fields = changed_columns(shown, &form.pairs);
     for (key, value) in changed_answers(shown, form) {
         let column = key.strip_prefix(COLUMN_QUESTION).filter(|_| value != NO_COLUMN).zip(shown.columns.place(value));
         match column {
@@ -47,16 +51,16 @@ fn changed_columns<'a>(shown: &ImportReport, form: &'a FormData) -> BTreeMap<usi
 }
 
 /// The button that was pressed comes last, so it wins.
-fn changed_answers<'a>(shown: &ImportReport, form: &'a FormData) -> Vec<(&'a str, &'a str)> {
+fn changed_answers<'a>(shown: &ImportReport, form: &'a Lenient<ImportStepForm>) -> Vec<(&'a str, &'a str)> {
     let mut current = BTreeMap::new();
     for question in &shown.questions {
         current.insert(question.key.as_str(), question.answer.as_deref().unwrap_or_default());
         current.extend(question.inputs.iter().map(|input| (input.key.as_str(), input.value.as_str())));
     }
     current.extend(shown.inputs.iter().map(|input| (input.key.as_str(), input.value.as_str())));
-    let sent = form.iter().filter_map(|(name, value)| Some((name.strip_prefix("answer.")?, value.trim())));
+    let sent = form.pairs.iter().filter_map(|(name, value)| Some((name.strip_prefix("answer.")?, value.trim())));
     let changed = sent.filter(|(key, value)| current.get(key).is_some_and(|shown| shown != value));
-    changed.chain(forms::text(form, "answer").split_once('=')).collect()
+    changed.chain(form.answer.split_once('=')).collect()
 }
 
 /// A field that moves to another column leaves the one that had it.

@@ -14,12 +14,20 @@ use super::FormData;
 /// Wraps the struct of a `Query` or a `FormBody`. Texts are trimmed, a missing field is empty, and of a repeated
 /// field the first counts.
 ///
-/// A field of `T` is a `String`, a `bool` that says whether anything was sent, an enum with a `#[serde(other)]`
-/// variant, or it is read with [`parsed`] or [`filled_rows`].
+/// A field of `T` is a `String`, a `bool` that says whether anything was typed, an `Option<String>` that is `None` if
+/// nothing was, an enum with a `#[serde(other)]` variant, [`Repeated`] or [`Untrimmed`], or it is read with [`parsed`] or
+/// [`filled_rows`]. A struct among the fields takes its own from the same form, so that forms can share a part.
 pub struct Lenient<T> {
     pub value: T,
     /// All that was sent is kept, for links that repeat a query and for a refused form.
     pub pairs: FormData,
+}
+
+impl<T> Lenient<T> {
+    /// Tells whether the form had this field at all, even if it was left empty.
+    pub fn has(&self, name: &str) -> bool {
+        self.pairs.iter().any(|(sent, _)| sent == name)
+    }
 }
 
 impl<T> Deref for Lenient<T> {
@@ -33,9 +41,60 @@ impl<T> Deref for Lenient<T> {
 impl<'de, T: DeserializeOwned> Deserialize<'de> for Lenient<T> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Lenient<T>, D::Error> {
         let pairs = FormData::deserialize(deserializer)?;
-        let value = T::deserialize(Record(&trimmed(&pairs))).map_err(D::Error::custom)?;
+        let value = T::deserialize(Record(&inputs(&pairs))).map_err(D::Error::custom)?;
         Ok(Lenient { value, pairs })
     }
+}
+
+impl<T: DeserializeOwned> From<FormData> for Lenient<T> {
+    fn from(pairs: FormData) -> Lenient<T> {
+        Lenient { value: read(&pairs), pairs }
+    }
+}
+
+impl<T: DeserializeOwned> Default for Lenient<T> {
+    fn default() -> Lenient<T> {
+        Lenient::from(FormData::new())
+    }
+}
+
+/// Reads a form that is at hand already. It panics if `T` has a kind of field that [`Lenient`] does not name.
+pub fn read<T: DeserializeOwned>(pairs: &FormData) -> T {
+    T::deserialize(Record(&inputs(pairs))).expect("every kind of field can be read from any text")
+}
+
+/// Every value that was sent under the field's name, such as the ticked boxes of a list.
+#[derive(Clone, Default, Deserialize)]
+pub struct Repeated(pub Vec<String>);
+
+impl Deref for Repeated {
+    type Target = [String];
+
+    fn deref(&self) -> &[String] {
+        &self.0
+    }
+}
+
+/// A text that keeps the spaces at its ends, such as a password.
+#[derive(Clone, Deserialize)]
+pub struct Untrimmed(pub String);
+
+/// A form that has only its button as a field of its own. A list of [`Field`](super::Field)s reads the others.
+pub type ActionForm<A> = Lenient<PressedButton<A>>;
+
+#[derive(Deserialize)]
+pub struct PressedButton<A> {
+    #[serde(rename = "do")]
+    pub action: A,
+}
+
+/// The buttons of a form that edits one thing. A program that saves need not name its button.
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum EditAction {
+    Remove,
+    #[serde(other)]
+    Save,
 }
 
 /// Reads a field by `FromStr`. A text that cannot be parsed counts as missing.
@@ -57,10 +116,11 @@ where
 struct Input<'a> {
     name: &'a str,
     text: &'a str,
+    untrimmed: &'a str,
 }
 
-fn trimmed(pairs: &FormData) -> Vec<Input<'_>> {
-    pairs.iter().map(|(name, text)| Input { name, text: text.trim() }).collect()
+fn inputs(pairs: &FormData) -> Vec<Input<'_>> {
+    pairs.iter().map(|(name, text)| Input { name, text: text.trim(), untrimmed: text }).collect()
 }
 
 /// Holds the inputs of a whole form, or of one row of a table.
@@ -72,8 +132,12 @@ struct RecordField<'a> {
 }
 
 impl<'a> RecordField<'a> {
+    fn inputs(&self) -> impl Iterator<Item = &'a Input<'a>> {
+        self.inputs.iter().filter(|input| input.name == self.name)
+    }
+
     fn text(&self) -> &'a str {
-        self.inputs.iter().find(|input| input.name == self.name).map_or("", |input| input.text)
+        self.inputs().next().map_or("", |input| input.text)
     }
 
     /// The nth input that is called `field.column` belongs to the nth row.
@@ -87,7 +151,7 @@ impl<'a> RecordField<'a> {
             let row = next_rows.entry(column).or_default();
             if !input.text.is_empty() {
                 rows.resize_with(rows.len().max(*row + 1), Vec::new);
-                rows[*row].push(Input { name: column, text: input.text });
+                rows[*row].push(Input { name: column, ..*input });
             }
             *row += 1;
         }
@@ -135,6 +199,28 @@ impl<'de> Deserializer<'de> for RecordField<'_> {
         visitor.visit_bool(!self.text().is_empty())
     }
 
+    fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
+        if self.text().is_empty() { visitor.visit_none() } else { visitor.visit_some(self) }
+    }
+
+    fn deserialize_newtype_struct<V: Visitor<'de>>(self, name: &'static str, visitor: V) -> Result<V::Value, Error> {
+        match name {
+            "Repeated" => visitor.visit_newtype_struct(SeqDeserializer::new(self.inputs().map(|input| input.text))),
+            "Untrimmed" => visitor
+                .visit_newtype_struct(self.inputs().next().map_or("", |input| input.untrimmed).into_deserializer()),
+            _ => visitor.visit_newtype_struct(self),
+        }
+    }
+
+    fn deserialize_struct<V: Visitor<'de>>(
+        self,
+        name: &'static str,
+        names: &'static [&'static str],
+        visitor: V,
+    ) -> Result<V::Value, Error> {
+        Record(self.inputs).deserialize_struct(name, names, visitor)
+    }
+
     fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
         let rows = self.rows();
         visitor.visit_seq(SeqDeserializer::new(rows.iter().map(|row| Record(row))))
@@ -150,8 +236,8 @@ impl<'de> Deserializer<'de> for RecordField<'_> {
     }
 
     forward_to_deserialize_any! {
-        i8 i16 i32 i64 u8 u16 u32 u64 f32 f64 char str string bytes byte_buf option unit unit_struct
-        newtype_struct tuple tuple_struct map struct identifier ignored_any
+        i8 i16 i32 i64 u8 u16 u32 u64 f32 f64 char str string bytes byte_buf unit unit_struct
+        tuple tuple_struct map identifier ignored_any
     }
 }
 
@@ -184,6 +270,16 @@ mod tests {
         version: Option<u32>,
         #[serde(deserialize_with = "filled_rows")]
         lines: Vec<OrderLine>,
+        buyer: Buyer,
+    }
+
+    #[derive(Deserialize)]
+    struct Buyer {
+        phone: Option<String>,
+        #[serde(rename = "name")]
+        names: Repeated,
+        #[serde(rename = "lines.count")]
+        password: Untrimmed,
     }
 
     #[derive(Default, PartialEq, Deserialize)]
@@ -200,5 +296,7 @@ mod tests {
         assert_eq!((&*order.name, &*order.note, order.is_urgent, order.version), ("a\0b", "", true, None));
         let lines = Vec::from_iter(order.lines.iter().map(|line| [&*line.item, &*line.count]));
         assert_eq!(lines, [["", "2"], ["tea", ""]]);
+        let Buyer { phone, names, password } = order.value.buyer;
+        assert_eq!((phone, names.join("|"), password.0), (None, "a\0b|c".to_owned(), " ".to_owned()));
     }
 }

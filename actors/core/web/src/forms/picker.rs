@@ -5,9 +5,10 @@
 
 use domain::search::SearchText;
 use messages::v1::business::StoreRecord;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
-use super::{Field, FormData, text, texts};
+use super::Field;
+use crate::forms::lenient::Repeated;
 
 /// An answer to `find` has at most this many options of one kind.
 pub const OPTIONS_MAX: usize = 8;
@@ -24,6 +25,24 @@ pub const PRODUCT_OPTIONS: &str = "/catalogue/options?of=products";
 /// It offers items by their codes, and others as "group: NAME", "product: CODE", "brand: NAME" and "tag: NAME".
 pub const GOODS_OPTIONS: &str = "/catalogue/options?of=goods";
 
+#[derive(Deserialize)]
+pub struct PickerQuery {
+    find: String,
+    #[serde(rename = "value")]
+    values: Repeated,
+}
+
+impl PickerQuery {
+    pub fn find(&self) -> &str {
+        &self.find
+    }
+
+    /// Returns the values whose names are wanted. There are none in a search.
+    pub fn values(&self) -> &[String] {
+        &self.values[..self.values.len().min(VALUES_MAX)]
+    }
+}
+
 #[derive(Serialize)]
 pub struct PickerOption {
     pub value: String,
@@ -38,12 +57,12 @@ impl PickerOption {
 }
 
 /// Answers a picker's `query` from a list that is in memory.
-pub fn options_for(query: &FormData, all: impl Iterator<Item = PickerOption>) -> Vec<PickerOption> {
-    let values = Vec::from_iter(texts(query, "value").take(VALUES_MAX));
+pub fn options_for(query: &PickerQuery, all: impl Iterator<Item = PickerOption>) -> Vec<PickerOption> {
+    let values = query.values();
     if !values.is_empty() {
-        return all.filter(|option| values.contains(&option.value.as_str())).collect();
+        return all.filter(|option| values.contains(&option.value)).collect();
     }
-    let typed = SearchText::new(text(query, "find"));
+    let typed = SearchText::new(query.find());
     all.filter(|option| typed.matches(&option.label) || typed.matches(&option.value)).take(OPTIONS_MAX).collect()
 }
 

@@ -8,8 +8,8 @@ use super::ShellPage;
 use crate::body::FormBody;
 use crate::console::CHOOSE_STORE;
 use crate::forms::lenient::Lenient;
-use crate::forms::picker::{PickerOption, options_for};
-use crate::forms::{Field, FieldKind, Form, FormData, button, choice};
+use crate::forms::picker::{PickerOption, PickerQuery, options_for};
+use crate::forms::{Field, FieldKind, Form, button, choice};
 use crate::http_error::{HttpError, HttpResult};
 use crate::layout::{next_address, previous_address};
 use crate::page_layout::{PageLayout, Section, redirect};
@@ -41,7 +41,7 @@ pub(super) async fn page(page: ShellPage, request: HttpRequest) -> HttpResult {
     page.render_sheet(&title, CHOOSE_STORE, &PageLayout { sections: vec![section], ..PageLayout::default() })
 }
 
-pub(super) async fn options(page: ShellPage, query: Query<FormData>) -> HttpResponse {
+pub(super) async fn options(page: ShellPage, query: Query<Lenient<PickerQuery>>) -> HttpResponse {
     let directory = page.site.directory();
     let stores = store_choice::offered(&directory, &page.principal).map(PickerOption::of_store);
     HttpResponse::Ok().json(options_for(&query, stores))

@@ -9,14 +9,15 @@ use imports::rest::{self, ImportStepPath};
 use imports::{FileOptions, ImportReport};
 use serde_json::json;
 use tokio::sync::oneshot;
-use web::forms::{self, FormData};
+use web::forms::FormData;
+use web::forms::lenient::Lenient;
 use web::http_error::HttpError;
 use web::openapi::operation::OperationDoc;
 use web::page::Page;
 use web::routes::GuardedRoute;
 use web::routes::api::{JsonResponse, JsonResult, get, post};
 
-use super::{CatalogueState, ImportRight, parse_options, start_import, start_step, visible_report};
+use super::{CatalogueState, ImportRight, NamedImport, parse_options, start_import, start_step, visible_report};
 use crate::invalid::english;
 use crate::requests::{DEFAULT_TAX, ImportStep};
 
@@ -57,7 +58,8 @@ async fn step<R: ImportRight>(
     path: Path<ImportStepPath>,
     query: Query<FormData>,
 ) -> JsonResult<ImportReport> {
-    let options = parse_options::<R>(&english(), &query, &[DEFAULT_TAX, "id"])?;
+    let query = Lenient::<NamedImport>::from(query.into_inner());
+    let options = parse_options::<R>(&english(), &query.pairs, &[DEFAULT_TAX, "id"])?;
     let step = match path.step.as_str() {
         "check" => ImportStep::Recheck(FileOptions { preview: true, ..options }),
         "apply" if options == FileOptions::default() => ImportStep::Apply,
@@ -66,7 +68,7 @@ async fn step<R: ImportRight>(
         "undo" => ImportStep::Undo,
         _ => return Err(HttpError::not_found("The steps are check, apply, discard and undo.").into()),
     };
-    let id = query.iter().any(|(name, _)| name == "id").then(|| forms::text(&query, "id").to_owned());
+    let id = query.has("id").then(|| query.id.clone());
     let outcome = start_step(&page, &english(), id, step).await?;
     await_report(&page, outcome).await
 }

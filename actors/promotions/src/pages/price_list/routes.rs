@@ -2,10 +2,11 @@
 
 use actix_web::HttpRequest;
 use actix_web::web::{Path, Payload, Query};
-use imports::page::ImportPageParts;
+use imports::page::{ImportPageParts, ImportStepForm};
 use imports::rest::{self, ImportStepPath};
 use imports::{FilePhase, FlowError, ImportFlow, ImportReport};
 use web::body::{self, BodyFormat, FormBody};
+use web::forms::lenient::Lenient;
 use web::forms::{Form, FormData};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
@@ -91,7 +92,7 @@ async fn upload(page: EditorPage, request: HttpRequest, payload: Payload) -> Htt
     }
 }
 
-async fn submit(page: EditorPage, FormBody(form): FormBody<FormData>) -> HttpResult {
+async fn submit(page: EditorPage, FormBody(form): FormBody<Lenient<ImportStepForm>>) -> HttpResult {
     let flash = match flow(&page).submit(&form).await {
         Ok(ImportReport { phase: FilePhase::Done, document: Some(id), .. }) => {
             return Ok(redirect(&format!("{PRICES}/{id}?done=save")));

@@ -2,18 +2,28 @@
 
 use actix_web::web::Query;
 use domain::item::Item;
+use serde::Deserialize;
 use serde_json::{Value, json};
 use strum::VariantArray;
 use web::address::escaped;
 use web::body::FormBody;
-use web::forms::lenient::Lenient;
-use web::forms::{self, ACTION, Field, FieldKind, Form, FormData, button, cell, choice, text};
+use web::forms::lenient::{ActionForm, Lenient};
+use web::forms::{self, Field, FieldKind, Form, FormData, button, cell, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section};
 
 use super::{DISHES, ENTRY, EditorPage, MenuQuery, MenuScope, dishes, refusal};
 use crate::chain::catalogue::MenuCatalogue;
 use crate::setup::{ALL_ITEMS, COURSE_MAX, EntryFinder, MenuDay, MenuEntry, NONE, entry_mut, is_same_name};
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum EntryAction {
+    Remove,
+    First,
+    #[serde(other)]
+    Save,
+}
 
 struct EntryEditor<'a> {
     scope: &'a MenuScope,
@@ -149,17 +159,17 @@ impl<'a> EntryEditor<'a> {
         Ok(entry)
     }
 
-    async fn store(&self, form: &FormData) -> Result<(), HttpError> {
+    async fn store(&self, form: &ActionForm<EntryAction>) -> Result<(), HttpError> {
         let what = &self.entry.what;
         let mut edit = self.scope.edit().await?;
         let entries = edit.menus.entries_mut(self.scope.store.as_deref());
-        match text(form, ACTION) {
-            "remove" => entries.retain(|entry| !is_same_name(&entry.what, what)),
-            "first" => {
+        match form.action {
+            EntryAction::Remove => entries.retain(|entry| !is_same_name(&entry.what, what)),
+            EntryAction::First => {
                 entries.retain(|entry| !is_same_name(&entry.what, what));
-                entries.insert(0, self.read(form)?);
+                entries.insert(0, self.read(&form.pairs)?);
             }
-            _ => *entry_mut(entries, what) = self.read(form)?,
+            EntryAction::Save => *entry_mut(entries, what) = self.read(&form.pairs)?,
         }
         self.scope.commit(edit).await
     }
@@ -176,15 +186,15 @@ pub(super) async fn page(page: EditorPage, query: Query<Lenient<MenuQuery>>) -> 
 pub(super) async fn save(
     page: EditorPage,
     query: Query<Lenient<MenuQuery>>,
-    FormBody(form): FormBody<FormData>,
+    FormBody(form): FormBody<ActionForm<EntryAction>>,
 ) -> HttpResult {
     let scope = MenuScope::open(page.erase_right(), &query.store).await?;
     let editor = EntryEditor::open(&scope, &query.name).await?;
-    if let Some(stale) = editor.form().stale(&scope.page.l10n, &form) {
+    if let Some(stale) = editor.form().stale(&scope.page.l10n, &form.pairs) {
         return editor.render(stale);
     }
     match editor.store(&form).await {
         Ok(()) => Ok(scope.back_to(DISHES)),
-        Err(refusal) => editor.render(Flash::refused(refusal, form)),
+        Err(refusal) => editor.render(Flash::refused(refusal, form.pairs)),
     }
 }

@@ -2,10 +2,12 @@
 
 use actix_web::HttpRequest;
 use actix_web::web::{Payload, Query};
-use imports::page::ImportPageParts;
+use imports::page::{ImportPageParts, ImportStepForm, UploadQuery};
 use imports::{FileOptions, FilePhase};
+use serde::Deserialize;
 use web::body::{self, BodyFormat, FormBody};
-use web::forms::{FormData, text};
+use web::forms::FormData;
+use web::forms::lenient::Lenient;
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::export;
@@ -45,7 +47,7 @@ pub(super) async fn page(page: EditorPage) -> HttpResult {
     render(page, Flash::default()).await
 }
 
-pub(super) async fn submit(page: EditorPage, FormBody(form): FormBody<FormData>) -> HttpResult {
+pub(super) async fn submit(page: EditorPage, FormBody(form): FormBody<Lenient<ImportStepForm>>) -> HttpResult {
     let Err(error) = page.import(&page.principal.name).submit(&form).await else { return Ok(redirect(FILES)) };
     let refusal = error.refusal(&MENU_FILE, page.principal.language);
     render(page, Flash::refused(refusal, FormData::new())).await
@@ -53,17 +55,22 @@ pub(super) async fn submit(page: EditorPage, FormBody(form): FormBody<FormData>)
 
 pub(super) async fn upload(
     page: EditorPage,
-    query: Query<FormData>,
+    query: Query<Lenient<UploadQuery>>,
     request: HttpRequest,
     payload: Payload,
 ) -> HttpResult {
     let file = read_file(&request, payload).await?;
     let options = FileOptions { preview: true, ..FileOptions::default() };
-    let begun = page.import(&page.principal.name).begin(text(&query, "name"), file, options).await;
+    let begun = page.import(&page.principal.name).begin(&query.name, file, options).await;
     begun.map_err(|error| error.refusal(&MENU_FILE, page.principal.language).as_json())?;
     Ok(redirect(FILES))
 }
 
-pub(super) async fn export(page: EditorPage, query: Query<FormData>) -> HttpResult {
-    export::respond("menu", text(&query, "format"), &page.export().await.map_err(HttpError::internal)?)
+#[derive(Deserialize)]
+pub(super) struct MenuExportQuery {
+    format: String,
+}
+
+pub(super) async fn export(page: EditorPage, query: Query<Lenient<MenuExportQuery>>) -> HttpResult {
+    export::respond("menu", &query.format, &page.export().await.map_err(HttpError::internal)?)
 }

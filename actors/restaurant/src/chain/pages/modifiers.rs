@@ -6,9 +6,9 @@ use domain::validation::ValidationError;
 use serde_json::{Value, json};
 use web::body::FormBody;
 use web::components::PageLink;
-use web::forms::lenient::Lenient;
+use web::forms::lenient::{ActionForm, EditAction, Lenient};
 use web::forms::picker::ITEM_OPTIONS;
-use web::forms::{self, ACTION, Field, FieldKind, Form, FormData, button, choice, rows_of, text};
+use web::forms::{self, Field, FieldKind, Form, button, choice, rows_of};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section};
 use web::table::{Cell, TableOf};
@@ -147,13 +147,13 @@ impl GroupEditor {
         Ok(())
     }
 
-    async fn store(&self, form: &FormData) -> Result<(), HttpError> {
+    async fn store(&self, form: &ActionForm<EditAction>) -> Result<(), HttpError> {
         let l10n = &self.scope.page.l10n;
         let mut edit = self.scope.edit().await?;
-        if text(form, ACTION) == "remove" && self.scope.store.is_none() {
+        if form.action == EditAction::Remove && self.scope.store.is_none() {
             edit.menus.remove_group(&self.group.name);
         } else {
-            let values = forms::read(l10n, &self.fields(), form)?.into();
+            let values = forms::read(l10n, &self.fields(), &form.pairs)?.into();
             self.apply(&values, &mut edit.menus).map_err(|invalid| refusal(l10n, &invalid))?;
             edit.check_new_parts().await.map_err(|error| error.refusal(l10n))?;
         }
@@ -168,14 +168,14 @@ pub(super) async fn page(page: EditorPage, query: Query<Lenient<MenuQuery>>) -> 
 pub(super) async fn save(
     page: EditorPage,
     query: Query<Lenient<MenuQuery>>,
-    FormBody(form): FormBody<FormData>,
+    FormBody(form): FormBody<ActionForm<EditAction>>,
 ) -> HttpResult {
     let editor = GroupEditor::open(page, &query).await?;
-    if let Some(stale) = editor.form().stale(&editor.scope.page.l10n, &form) {
+    if let Some(stale) = editor.form().stale(&editor.scope.page.l10n, &form.pairs) {
         return editor.render(stale);
     }
     match editor.store(&form).await {
         Ok(()) => Ok(editor.scope.back_to(MODIFIERS)),
-        Err(refusal) => editor.render(Flash::refused(refusal, form)),
+        Err(refusal) => editor.render(Flash::refused(refusal, form.pairs)),
     }
 }

@@ -1,10 +1,12 @@
 //! Which menu each restaurant serves, and the steps between its own and the chain's.
 
 use actix_web::web::Query;
+use serde::Deserialize;
+use uuid::Uuid;
 use web::address::with_query;
 use web::body::FormBody;
-use web::forms::lenient::Lenient;
-use web::forms::{ACTION, Form, FormData, button, text};
+use web::forms::lenient::{Lenient, parsed};
+use web::forms::{Form, button};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{PageLayout, Section};
 use web::table::{Cell, TableOf};
@@ -65,24 +67,45 @@ pub(super) async fn page(page: EditorPage, query: Query<Lenient<MenuQuery>>) -> 
     )
 }
 
+#[derive(Deserialize)]
+pub(super) struct OwnMenuForm {
+    #[serde(rename = "do")]
+    action: OwnMenuAction,
+    /// The visitor has seen this version of the store's own menu.
+    #[serde(deserialize_with = "parsed")]
+    version: Option<Uuid>,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum OwnMenuAction {
+    Own,
+    Follow,
+    Adopt,
+    #[serde(other)]
+    Unknown,
+}
+
 pub(super) async fn act(
     page: EditorPage,
     query: Query<Lenient<MenuQuery>>,
-    FormBody(form): FormBody<FormData>,
+    FormBody(form): FormBody<Lenient<OwnMenuForm>>,
 ) -> HttpResult {
     let scope = MenuScope::open(page.erase_right(), &query.store).await?;
     let page = &scope.page;
     let store = scope.store.as_deref().ok_or_else(HttpError::no_such_page)?;
     let mut edit = scope.edit().await?;
     let row = edit.menus.store_mut(store);
-    if row.own_version.is_none() || row.own_version != text(&form, "version").parse().ok() {
+    if row.own_version.is_none() || row.own_version != form.version {
         return Err(HttpError::conflict(page.tr("chain-own-changed")));
     }
-    match text(&form, ACTION) {
-        "own" => row.replaced_version = None,
-        "follow" => row.replaced_version = row.own_version,
-        "adopt" if !page.principal.stores.is_all() => return Err(HttpError::other_stores(&page.principal)),
-        "adopt" => {
+    match form.action {
+        OwnMenuAction::Own => row.replaced_version = None,
+        OwnMenuAction::Follow => row.replaced_version = row.own_version,
+        OwnMenuAction::Adopt if !page.principal.stores.is_all() => {
+            return Err(HttpError::other_stores(&page.principal));
+        }
+        OwnMenuAction::Adopt => {
             // The store goes on serving exactly what it had.
             *row = StoreMenuRow {
                 own_version: row.own_version,
@@ -91,7 +114,7 @@ pub(super) async fn act(
             };
             edit.menus.chain = offered_by(&edit.transaction, store).await.map_err(HttpError::internal)?;
         }
-        _ => return Err(HttpError::bad_request(page.tr("no-such-button"))),
+        OwnMenuAction::Unknown => return Err(HttpError::bad_request(page.tr("no-such-button"))),
     }
     scope.commit(edit).await?;
     Ok(scope.back_to(STORES))

@@ -2,7 +2,7 @@
 
 use actix_web::HttpResponse;
 use actix_web::web::Query;
-use chrono::{DurationRound, NaiveDate, TimeDelta};
+use chrono::{DurationRound, NaiveDate, NaiveDateTime, TimeDelta};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use sheets::cell::DateOrder;
@@ -10,8 +10,8 @@ use uuid::Uuid;
 use web::address::with_query;
 use web::body::FormBody;
 use web::components::KeyFigure;
-use web::forms::lenient::{Lenient, parsed};
-use web::forms::{self, Field, FieldKind, Form, FormData, button, choice, text};
+use web::forms::lenient::{self, Lenient, parsed};
+use web::forms::{self, Field, FieldKind, Form, FormData, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
@@ -90,6 +90,15 @@ fn fields_to_change(l10n: &Localizer, front: &Storefront, party: &TableReservati
     fields
 }
 
+#[derive(Deserialize)]
+struct StartInput {
+    start: String,
+}
+
+fn typed_start(sent: &FormData) -> Option<NaiveDateTime> {
+    sheets::cell::moment(&lenient::read::<StartInput>(sent).start, DateOrder::Unknown).ok()
+}
+
 fn read_form(
     l10n: &Localizer,
     front: &Storefront,
@@ -97,8 +106,7 @@ fn read_form(
     sent: &FormData,
 ) -> Result<TableReservationRequest, HttpError> {
     let mut values = forms::read(l10n, fields, sent)?;
-    let wall = sheets::cell::moment(text(sent, "start"), DateOrder::Unknown);
-    let wall = wall.map_err(|_| HttpError::about_field("start", &l10n.tr("bad-reservation-time")))?;
+    let wall = typed_start(sent).ok_or_else(|| HttpError::about_field("start", &l10n.tr("bad-reservation-time")))?;
     let start =
         front.clock.instant_of(wall).map_err(|skipped| OnlineError::from(skipped.for_field("start")).refusal(l10n))?;
     values.insert("start".to_owned(), json!(start));
@@ -138,7 +146,7 @@ async fn render_day(
 ) -> HttpResult {
     let front = &shown.front;
     let l10n = &page.l10n;
-    let refused_start = sheets::cell::moment(text(&flash.form_data, "start"), DateOrder::Unknown).ok();
+    let refused_start = typed_start(&flash.form_data);
     let day = refused_start.map(|start| start.date()).or(query.day).unwrap_or(front.clock.now().date_naive());
     let parties = page.reservations_on(front, day).await.map_err(HttpError::internal)?;
     flash.done = parties.iter().find(|party| Some(party.id) == query.id).map(|party| {

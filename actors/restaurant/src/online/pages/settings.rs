@@ -6,8 +6,8 @@ use askama::Template;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use web::body::FormBody;
-use web::forms::lenient::Lenient;
-use web::forms::{self, ACTION, Field, FieldKind, Form, FormData, button, text};
+use web::forms::lenient::{ActionForm, Lenient};
+use web::forms::{self, Field, FieldKind, Form, FormData, button};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
@@ -96,25 +96,33 @@ async fn store_form(page: &OnlinePage, store: &str, sent: &FormData) -> Result<(
     page.change_settings(&page.principal.name, store, change).await.map_err(|error| error.refusal(&page.l10n))
 }
 
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum OnlineSettingsAction {
+    Renew,
+    #[serde(other)]
+    Save,
+}
+
 pub(super) async fn save(
     page: ManagerPage,
     query: Query<Lenient<OnlineSettingsQuery>>,
-    FormBody(sent): FormBody<FormData>,
+    FormBody(sent): FormBody<ActionForm<OnlineSettingsAction>>,
 ) -> HttpResult {
     let page = &page.erase_right();
     let shown = ShownRestaurant::require(page, &query.store).await?;
     let store = &shown.front.store;
-    if text(&sent, ACTION) == "renew" {
+    if sent.action == OnlineSettingsAction::Renew {
         let renewed = page.change_settings(&page.principal.name, store, |settings| settings.secret.clear()).await;
         renewed.map_err(|error| error.refusal(&page.l10n))?;
         return Ok(redirect(&shown.address(CODES)));
     }
-    if let Some(stale) = form(page, &shown).stale(&page.l10n, &sent) {
+    if let Some(stale) = form(page, &shown).stale(&page.l10n, &sent.pairs) {
         return render(page, &shown, stale);
     }
-    match store_form(page, store, &sent).await {
+    match store_form(page, store, &sent.pairs).await {
         Ok(()) => Ok(redirect(&format!("{}&saved=1", shown.address(SETTINGS)))),
-        Err(refusal) => render(page, &shown, Flash::refused(refusal, sent)),
+        Err(refusal) => render(page, &shown, Flash::refused(refusal, sent.pairs)),
     }
 }
 

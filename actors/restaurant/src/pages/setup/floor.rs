@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use web::address::with_query;
 use web::body::FormBody;
 use web::forms::lenient::Lenient;
-use web::forms::{self, ACTION, Field, FieldKind, Form, FormData, button, cell, choice, rows_of, text};
+use web::forms::{self, Field, FieldKind, Form, button, cell, choice, rows_of};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::texts::Localizer;
@@ -117,23 +117,38 @@ fn read_plan(values: &Value, name: &str, others: &[Room]) -> Result<Room, Valida
     Ok(room)
 }
 
+#[derive(Deserialize)]
+pub(crate) struct RoomForm {
+    #[serde(rename = "do")]
+    action: RoomAction,
+    name: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum RoomAction {
+    Add,
+    #[serde(other)]
+    SavePlan,
+}
+
 /// Adds a room, or replaces the plan of one. Returns the room's name.
 async fn put_room(
     page: &SetupPage,
     mut setup: RestaurantSetup,
     name: &str,
-    form: &FormData,
+    form: &Lenient<RoomForm>,
 ) -> Result<String, HttpError> {
     let l10n = &page.l10n;
     let mut index = setup.rooms.len();
-    let room = if text(form, ACTION) == "add" {
-        let values = forms::read(l10n, &room_fields(l10n), form)?.into();
-        Room::with_tables(text(form, "name").to_owned(), &list(&values, "tables"), &setup.rooms).map(Room::arranged)
+    let room = if form.action == RoomAction::Add {
+        let values = forms::read(l10n, &room_fields(l10n), &form.pairs)?.into();
+        Room::with_tables(form.name.clone(), &list(&values, "tables"), &setup.rooms).map(Room::arranged)
     } else {
         let gone = || HttpError::conflict(l10n.tr_with("bad-no-room", [("name", name.into())]));
         index = setup.rooms.iter().position(|room| room.name == name).ok_or_else(gone)?;
         setup.rooms.remove(index);
-        read_plan(&forms::read(l10n, &plan_fields(l10n), form)?.into(), name, &setup.rooms)
+        read_plan(&forms::read(l10n, &plan_fields(l10n), &form.pairs)?.into(), name, &setup.rooms)
     };
     let room = room.map_err(|invalid| refusal(page, &invalid))?;
     let name = room.name.clone();
@@ -145,19 +160,19 @@ async fn put_room(
 pub(crate) async fn save(
     page: SetupPage,
     query: Query<Lenient<FloorPlanQuery>>,
-    FormBody(form): FormBody<FormData>,
+    FormBody(form): FormBody<Lenient<RoomForm>>,
 ) -> HttpResult {
     let setup = page.menu.borrow().setup.clone();
     let room = setup.rooms.iter().find(|room| room.name == query.room);
-    if let Some(stale) = room.and_then(|room| plan_form(&page.l10n, room).stale(&page.l10n, &form)) {
+    if let Some(stale) = room.and_then(|room| plan_form(&page.l10n, room).stale(&page.l10n, &form.pairs)) {
         return render(&page, &query.room, stale);
     }
     // The rows of a room that is gone must not be shown as those of another.
-    let is_gone = room.is_none() && text(&form, ACTION) != "add";
+    let is_gone = room.is_none() && form.action != RoomAction::Add;
     match put_room(&page, setup, &query.room, &form).await {
         Ok(name) => Ok(redirect(&format!("{}&saved=1", address(&name)))),
         Err(refusal) if is_gone => Err(refusal),
-        Err(refusal) => render(&page, &query.room, Flash::refused(refusal, form)),
+        Err(refusal) => render(&page, &query.room, Flash::refused(refusal, form.pairs)),
     }
 }
 

@@ -1,8 +1,9 @@
 //! Reads the form of the page that prints labels.
 
 use domain::ids::ItemCode;
+use serde::Deserialize;
 use uuid::Uuid;
-use web::forms::{FormData, text, texts};
+use web::forms::lenient::{Repeated, parsed};
 use web::http_error::HttpError;
 
 use crate::pages::labels::LabelsPage;
@@ -10,6 +11,39 @@ use crate::printing::content::ItemLabelKind;
 use crate::printing::layout::LabelMedia;
 use crate::printing::list::{ITEMS_MAX, LabelList};
 use crate::printing::printers::{LabelPrinter, LabelPrinters};
+
+/// The address of the page and its form have the same fields.
+#[derive(Deserialize)]
+pub struct PrintFields {
+    #[serde(rename = "do")]
+    pub(super) action: PrintAction,
+    pub(super) store: String,
+    #[serde(rename = "printer")]
+    pub(super) printers: Repeated,
+    pub(super) kind: String,
+    pub(super) find: String,
+    #[serde(deserialize_with = "parsed")]
+    pub(super) version: Option<u64>,
+    #[serde(deserialize_with = "parsed")]
+    pub(super) key: Option<Uuid>,
+    /// Each item has its number of copies at the same place in `copies`.
+    #[serde(rename = "item")]
+    pub(super) items: Repeated,
+    pub(super) copies: Repeated,
+    /// The list is to begin with the items whose labels are out of date.
+    #[serde(deserialize_with = "parsed")]
+    pub(super) outdated: Option<bool>,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum PrintAction {
+    Print,
+    Replaced,
+    Download,
+    #[serde(other)]
+    AddFound,
+}
 
 pub(super) struct PrintForm {
     pub(super) kind: ItemLabelKind,
@@ -32,26 +66,26 @@ struct MistypedCopies {
 }
 
 impl PrintForm {
-    pub(super) async fn read(page: &LabelsPage, sent: &FormData) -> Result<PrintForm, HttpError> {
-        let store = text(sent, "store");
+    pub(super) async fn read(page: &LabelsPage, sent: &PrintFields) -> Result<PrintForm, HttpError> {
+        let store = &sent.store;
         if !store.is_empty() && store != page.store.as_str() {
             return Err(HttpError::against_rules(page.tr("print-other-store")));
         }
         let printers = page.label_printers.in_use().await.map_err(HttpError::internal)?;
-        let named_printer = texts(sent, "printer").find(|id| !id.is_empty()).map(str::to_owned);
-        let kind = ItemLabelKind::ALL.into_iter().find(|kind| kind.word() == text(sent, "kind"));
+        let named_printer = sent.printers.iter().find(|id| !id.is_empty()).cloned();
+        let kind = ItemLabelKind::ALL.into_iter().find(|kind| kind.word() == sent.kind);
         let mut form = PrintForm {
             kind: kind.unwrap_or(ItemLabelKind::Barcode),
             printer_id: named_printer.or_else(|| printers.keys().next().cloned()).unwrap_or_default(),
             printers,
             list: LabelList::default(),
-            search: text(sent, "find").to_owned(),
-            version: text(sent, "version").parse().unwrap_or_else(|_| page.scales.goods.borrow().version),
-            key: text(sent, "key").parse().unwrap_or_else(|_| Uuid::now_v7()),
+            search: sent.find.clone(),
+            version: sent.version.unwrap_or_else(|| page.scales.goods.borrow().version),
+            key: sent.key.unwrap_or_else(Uuid::now_v7),
             mistakes: Vec::new(),
         };
 
-        for (code, typed) in texts(sent, "item").zip(texts(sent, "copies")) {
+        for (code, typed) in sent.items.iter().zip(sent.copies.iter()) {
             let item = ItemCode(code.to_owned());
             let copies = if typed.is_empty() { Some(0) } else { typed.parse().ok() };
             if copies.is_none() {

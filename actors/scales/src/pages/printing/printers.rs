@@ -5,7 +5,8 @@ use domain::validation::ValidationError;
 use program::records::{ActionOutcome, ListPlace, Record, RecordList, RecordsPage};
 use uuid::Uuid;
 use web::components::dotted;
-use web::forms::{Button, Field, FieldKind, FormData, button, choice, text};
+use web::forms::lenient;
+use web::forms::{Button, Field, FieldKind, FormData, button, choice};
 use web::http_error::HttpError;
 use web::menu::MenuGroup;
 use web::texts::{Localizer, Texts};
@@ -98,7 +99,7 @@ impl Record for LabelPrinter {
         if self.address.is_none() {
             return Ok(ActionOutcome::File(file(&job)));
         }
-        let key = text(sent, "key").parse().unwrap_or_else(|_| Uuid::now_v7());
+        let key = lenient::read::<super::PrintFields>(sent).key.unwrap_or_else(Uuid::now_v7);
         let outcome = outcome::send(&page, key, self, job).await?;
         Ok(ActionOutcome::Done(format!("{outcome} {}", page.tr("printer-try-note"))))
     }

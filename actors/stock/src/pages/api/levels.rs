@@ -8,8 +8,7 @@ use domain::validation::check_count;
 use domain::validation_error;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use web::forms::lenient::Lenient;
-use web::forms::texts;
+use web::forms::lenient::{Lenient, Repeated};
 use web::page::Page;
 use web::routes::api::JsonResponse;
 
@@ -29,7 +28,8 @@ pub(super) struct LevelsQuery {
     store: String,
     /// It is the code of an item, and may be given up to 500 times. Without it all items are listed that the store has
     /// ever had.
-    item: String,
+    #[schemars(with = "String")]
+    item: Repeated,
     /// The list goes on behind this code.
     after: String,
 }
@@ -66,7 +66,11 @@ pub(super) async fn list(
     let stores = context.stores().await?;
     let store = context.store(&stores).ok().filter(|store| !store.is_empty());
     let store = store.ok_or_else(|| validation_error!("store", "bad-store", given = sheets::excerpt(&query.store)))?;
-    let items = (!query.item.is_empty()).then(|| Vec::from_iter(texts(&query.pairs, "item")));
+    let items = query
+        .item
+        .first()
+        .filter(|first| !first.is_empty())
+        .map(|_| Vec::from_iter(query.item.iter().map(String::as_str)));
     check_count("item", items.as_ref().map_or(0, Vec::len), KEYS_MAX)?;
 
     let found = balances::levels(context.db(), store, items.as_deref(), &query.after, PAGE_LEVELS).await?;

@@ -3,9 +3,11 @@
 use std::collections::BTreeSet;
 
 use domain::require;
+use serde::Deserialize;
 use serde_json::json;
 use web::body::FormBody;
-use web::forms::{ACTION, Field, FieldKind, Form, FormData, button, choice, text, texts};
+use web::forms::lenient::{Lenient, Repeated};
+use web::forms::{Field, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 
@@ -64,25 +66,41 @@ async fn adopt(VenuePlanner { page, store, .. }: &VenuePlanner) -> Result<(), Ht
     page.edit(&page.principal.name, copy).await.map_err(|error| error.refusal(&page.l10n))
 }
 
-async fn save(planner: &VenuePlanner, sent: &FormData) -> Result<(), HttpError> {
+#[derive(Deserialize)]
+pub(super) struct MembershipForm {
+    #[serde(rename = "do")]
+    action: MembershipAction,
+    follows: String,
+    replaces: Repeated,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum MembershipAction {
+    Adopt,
+    #[serde(other)]
+    Save,
+}
+
+async fn save(planner: &VenuePlanner, sent: &MembershipForm) -> Result<(), HttpError> {
     let page = &planner.page;
-    let follows = if text(sent, ACTION) == "adopt" {
+    let follows = if sent.action == MembershipAction::Adopt {
         adopt(planner).await?;
         FollowedPart::Everything
     } else {
-        let typed = text(sent, "follows");
+        let typed = sent.follows.as_str();
         let unknown = || HttpError::against_rules(page.l10n.tr_with("bad-unknown", [("name", typed.into())]));
         PARTS.into_iter().find(|part| <&str>::from(part) == typed).ok_or_else(unknown)?
     };
-    let membership = VenueMembership { follows, replaces: texts(sent, "replaces").map(str::to_owned).collect() };
+    let membership = VenueMembership { follows, replaces: sent.replaces.iter().cloned().collect() };
     page.set_membership(&page.principal.name, &planner.store, membership)
         .await
         .map_err(|error| error.refusal(&page.l10n))
 }
 
-pub(super) async fn act(planner: VenuePlanner, FormBody(sent): FormBody<FormData>) -> HttpResult {
+pub(super) async fn act(planner: VenuePlanner, FormBody(sent): FormBody<Lenient<MembershipForm>>) -> HttpResult {
     match save(&planner, &sent).await {
         Ok(()) => Ok(redirect(PATH)),
-        Err(refusal) => render(&planner, Flash::refused(refusal, sent)).await,
+        Err(refusal) => render(&planner, Flash::refused(refusal, sent.pairs)).await,
     }
 }

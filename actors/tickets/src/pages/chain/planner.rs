@@ -1,9 +1,11 @@
 //! One venue's calendar at the head office. Each change there is an order to the venue.
 
+use serde::Deserialize;
 use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
+use web::forms::lenient::{self, Lenient, Repeated};
 
 use actix_web::dev::Payload;
 use actix_web::web::Path;
@@ -12,7 +14,7 @@ use chrono::NaiveDate;
 use futures_util::future::LocalBoxFuture;
 use uuid::Uuid;
 use web::body::FormBody;
-use web::forms::{Field, FieldKind, Form, FormData, button, choice, text, texts};
+use web::forms::{Field, FieldKind, Form, FormData, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{PageLayout, redirect};
 use web::texts::Localizer;
@@ -30,6 +32,18 @@ const LOOK_INTERVAL: Duration = Duration::from_millis(100);
 /// Each value of this field is a hall's id and a store's code, as "2:North".
 const OTHER_HALLS: &str = "also";
 const OTHER_HALLS_MAX: usize = 500;
+
+#[derive(Deserialize)]
+struct OtherHalls {
+    /// Each is the id of a hall and the code of its venue, with a colon between them.
+    also: Repeated,
+}
+
+#[derive(Deserialize)]
+pub(super) struct SeenRefusals {
+    /// It has their ids, with commas between them.
+    orders: String,
+}
 
 pub(super) struct VenuePlanner {
     pub(super) page: BookerPage,
@@ -82,7 +96,8 @@ impl VenuePlanner {
             change: ScheduleChange { hall, ..change.clone() },
         };
         let mut requests = vec![request(&self.store, change.hall)];
-        let others = BTreeSet::from_iter(texts(sent, OTHER_HALLS).filter(|_| change.action == ScheduleAction::Plan));
+        let OtherHalls { also } = lenient::read(sent);
+        let others = BTreeSet::from_iter(also.iter().filter(|_| change.action == ScheduleAction::Plan));
         if others.len() > OTHER_HALLS_MAX {
             return Err(HttpError::against_rules(
                 self.page.l10n.tr_with("bad-many-rows", [("max", OTHER_HALLS_MAX.into())]),
@@ -183,8 +198,11 @@ impl ScheduleDesk for VenuePlanner {
     }
 }
 
-pub(super) async fn note_refusals(planner: VenuePlanner, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    let orders = Vec::from_iter(text(&sent, "orders").split(',').filter_map(|id| id.parse().ok()));
+pub(super) async fn note_refusals(
+    planner: VenuePlanner,
+    FormBody(sent): FormBody<Lenient<SeenRefusals>>,
+) -> HttpResult {
+    let orders = Vec::from_iter(sent.orders.split(',').filter_map(|id| id.parse().ok()));
     planner.page.note_refusals(&planner.store, &orders).await.map_err(HttpError::internal)?;
     Ok(redirect(&planner.week_path()))
 }

@@ -2,15 +2,16 @@
 
 use askama::Template;
 use domain::money::Money;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use uuid::Uuid;
-use web::forms::{FormData, text};
+use web::forms::lenient::{Lenient, parsed};
+use web::forms::text;
 use web::http_error::HttpError;
 
 use super::front::VenueFront;
 use super::offer::{SeatsQuote, SessionOffer, TicketWish};
 use crate::VenueTime;
-use crate::pages::picture::{PlanTemplate, SEATS, kept_drawing};
+use crate::pages::picture::{PlanTemplate, kept_drawing};
 use crate::plan::{PriceZone, Seat, SeatNo, SeatingPlan};
 use crate::programme::{Programme, SessionId};
 use crate::seats::SeatState;
@@ -24,17 +25,43 @@ use crate::wording::read_numbers;
 /// The input with a tariff's count is named by this and the tariff.
 const COUNT_PREFIX: &str = "count.";
 
-/// Reads the inputs of [`SeatOrderTemplate`].
-pub(in crate::pages) fn read_wish(sent: &FormData) -> TicketWish {
-    let counted = sent.iter().filter_map(|(input, count)| {
+/// The inputs of [`SeatOrderTemplate`]. It also has a count for each tariff.
+#[derive(Deserialize)]
+pub(in crate::pages) struct SeatOrderForm {
+    #[serde(rename = "do")]
+    pub(in crate::pages) action: SeatOrderAction,
+    /// A form that is sent twice is recognised by this.
+    #[serde(deserialize_with = "parsed")]
+    pub(in crate::pages) id: Option<Uuid>,
+    pub(in crate::pages) seats: String,
+    /// The page has chosen the seats, so others will do if those are gone.
+    pub(in crate::pages) suggested: bool,
+    pub(in crate::pages) zone: String,
+    pub(in crate::pages) name: String,
+    pub(in crate::pages) email: String,
+    pub(in crate::pages) promo: String,
+    /// This is the total that the button showed, if any.
+    pub(in crate::pages) shown: String,
+    /// The form of earlier releases has one count and one tariff for all seats.
+    #[serde(deserialize_with = "parsed")]
+    pub(in crate::pages) count: Option<usize>,
+    pub(in crate::pages) tariff: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(in crate::pages) enum SeatOrderAction {
+    Quote,
+    #[serde(other)]
+    Order,
+}
+
+pub(in crate::pages) fn read_wish(sent: &Lenient<SeatOrderForm>) -> TicketWish {
+    let counted = sent.pairs.iter().filter_map(|(input, count)| {
         let count = count.trim().parse().ok().filter(|count| *count > 0)?;
         Some((input.strip_prefix(COUNT_PREFIX)?.to_owned(), count))
     });
-    TicketWish {
-        seats: read_numbers(text(sent, SEATS)),
-        zone: text(sent, "zone").to_owned(),
-        tariffs: counted.collect(),
-    }
+    TicketWish { seats: read_numbers(&sent.seats), zone: sent.zone.clone(), tariffs: counted.collect() }
 }
 
 /// The seats and the tickets of one session.
@@ -48,7 +75,7 @@ pub(in crate::pages) struct SeatOrderTemplate<'a> {
     /// Without it, the form makes a reservation.
     pub(in crate::pages) sale: Option<OnlineSaleView<'a>>,
     /// What a refused form had.
-    pub(in crate::pages) sent: &'a FormData,
+    pub(in crate::pages) sent: &'a Lenient<SeatOrderForm>,
     pub(in crate::pages) now: VenueTime,
 }
 
@@ -99,7 +126,7 @@ impl SeatOrderTemplate<'_> {
             states: &[SeatState::Free],
             is_for_manager: false,
             prices: None,
-            chosen: if self.sent("suggested").is_empty() { self.sent(SEATS) } else { "" },
+            chosen: if self.sent.suggested { "" } else { &self.sent.seats },
         }
     }
 
@@ -109,10 +136,6 @@ impl SeatOrderTemplate<'_> {
 
     fn poster_url(&self) -> Option<&str> {
         self.sale.as_ref()?.poster?.url.as_deref()
-    }
-
-    fn sent(&self, name: &str) -> &str {
-        text(self.sent, name)
     }
 
     fn about(&self, key: &str, tariff: &str) -> String {
@@ -127,7 +150,7 @@ impl SeatOrderTemplate<'_> {
     pub(in crate::pages) fn zones(&self) -> Vec<OfferedZone<'_>> {
         let zones = self.offer.plan.zones.iter().zip(&self.offer.prices);
         let offered = zones.filter_map(|(zone, prices)| {
-            Some(OfferedZone { zone, usual_price: prices.first()?.price, is_chosen: self.sent("zone") == zone.name })
+            Some(OfferedZone { zone, usual_price: prices.first()?.price, is_chosen: self.sent.zone == zone.name })
         });
         offered.collect()
     }
@@ -143,7 +166,7 @@ impl SeatOrderTemplate<'_> {
             let input = format!("{COUNT_PREFIX}{}", price.tariff);
             counters.push(TariffCounter {
                 name: &price.tariff,
-                count: self.sent(&input).parse().unwrap_or(0),
+                count: text(&self.sent.pairs, &input).parse().unwrap_or(0),
                 input,
                 max: PUBLIC_SEATS_MAX,
                 details: self.details(price),

@@ -6,12 +6,13 @@ use actix_web::web::{Path, Query};
 use domain::ids::ReceiptId;
 use domain::money::Money;
 use domain::word::word_of;
+use serde::Deserialize;
 use uuid::Uuid;
 use web::address::with_query;
 use web::body::FormBody;
 use web::components::dotted;
-use web::forms::lenient::Lenient;
-use web::forms::{ACTION, Button, FieldKind, Form, FormData, button, choice, text, texts};
+use web::forms::lenient::{Lenient, Repeated, parsed};
+use web::forms::{Button, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
@@ -218,26 +219,59 @@ pub(super) async fn page(
     show(&page, &listing::find(&page, &path).await?, done(&page.l10n, &query.done))
 }
 
-fn typed_wish(purchase: &Purchase, form: &FormData, by: &str) -> Option<RefundWish> {
-    let tickets: BTreeSet<usize> = texts(form, "tickets").map(|index| index.parse().ok()).collect::<Option<_>>()?;
+#[derive(Deserialize)]
+pub(super) struct PurchaseDeskForm {
+    #[serde(rename = "do")]
+    action: PurchaseDeskAction,
+    email: String,
+    /// The page has shown this trouble.
+    trouble: String,
+    /// It is the id of the refund.
+    #[serde(deserialize_with = "parsed")]
+    id: Option<Uuid>,
+    /// These are the places of the ticked tickets in the order.
+    tickets: Repeated,
+    #[serde(deserialize_with = "parsed")]
+    least: Option<Money>,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum PurchaseDeskAction {
+    Resend,
+    Settle,
+    Full,
+    Terms,
+    Agree,
+    #[serde(other)]
+    Unknown,
+}
+
+fn typed_wish(purchase: &Purchase, form: &PurchaseDeskForm, by: &str) -> Option<RefundWish> {
+    let tickets: BTreeSet<usize> = form.tickets.iter().map(|index| index.parse().ok()).collect::<Option<_>>()?;
     let paid = |index: &usize| Some(purchase.tickets.get(*index)?.issue.as_ref()?.paid);
-    let basis = match text(form, ACTION) {
-        "full" => RefundBasis::Full,
-        "terms" => RefundBasis::Terms { least: tickets.iter().filter_map(paid).sum() },
-        "agree" => RefundBasis::Terms { least: text(form, "least").parse().ok()? },
+    let basis = match form.action {
+        PurchaseDeskAction::Full => RefundBasis::Full,
+        PurchaseDeskAction::Terms => RefundBasis::Terms { least: tickets.iter().filter_map(paid).sum() },
+        PurchaseDeskAction::Agree => RefundBasis::Terms { least: form.least? },
         _ => return None,
     };
-    Some(RefundWish { id: text(form, "id").parse().ok()?, tickets, basis, by: by.to_owned() })
+    Some(RefundWish { id: form.id?, tickets, basis, by: by.to_owned() })
 }
 
 /// Returns the word for what was done. It is empty if the page says that by itself.
-async fn carry_out(page: &ShopOfficePage, purchase: &Purchase, form: &FormData) -> Result<&'static str, HttpError> {
-    match text(form, ACTION) {
-        "resend" => actions::resend(page, purchase, text(form, "email")).await.map(|()| "sent"),
+async fn carry_out(
+    page: &ShopOfficePage,
+    purchase: &Purchase,
+    form: &PurchaseDeskForm,
+) -> Result<&'static str, HttpError> {
+    match form.action {
+        PurchaseDeskAction::Resend => actions::resend(page, purchase, &form.email).await.map(|()| "sent"),
         // A trouble that has come up since the page was drawn has not been seen.
-        "settle" if purchase.trouble.as_ref().map(word_of) != Some(text(form, "trouble")) => Ok(""),
-        "settle" => actions::settle_trouble(page, purchase).await.map(|()| "saved"),
-        _ => {
+        PurchaseDeskAction::Settle if purchase.trouble.as_ref().map(word_of) != Some(&form.trouble) => Ok(""),
+        PurchaseDeskAction::Settle => actions::settle_trouble(page, purchase).await.map(|()| "saved"),
+        PurchaseDeskAction::Unknown => Err(HttpError::bad_request(page.tr("office-no-action"))),
+        PurchaseDeskAction::Full | PurchaseDeskAction::Terms | PurchaseDeskAction::Agree => {
             let wish = typed_wish(purchase, form, &page.principal.name);
             let wish = wish.ok_or_else(|| HttpError::bad_request(page.tr("office-no-action")))?;
             match actions::refund(page, purchase, wish).await?.status {
@@ -253,12 +287,12 @@ async fn carry_out(page: &ShopOfficePage, purchase: &Purchase, form: &FormData) 
 pub(super) async fn act(
     page: Page<ServeOnlineBuyers, TicketShop>,
     path: Path<PurchasePath>,
-    FormBody(form): FormBody<FormData>,
+    FormBody(form): FormBody<Lenient<PurchaseDeskForm>>,
 ) -> HttpResult {
     let page = page.erase_right();
     let purchase = listing::find(&page, &path).await?;
     match carry_out(&page, &purchase, &form).await {
         Ok(word) => Ok(redirect(&with_query(&order_address(&purchase.store, purchase.number), [("done", word)]))),
-        Err(refusal) => show(&page, &listing::find(&page, &path).await?, Flash::refused(refusal, form)),
+        Err(refusal) => show(&page, &listing::find(&page, &path).await?, Flash::refused(refusal, form.pairs)),
     }
 }

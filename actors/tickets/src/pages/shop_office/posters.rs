@@ -15,7 +15,7 @@ use web::address::with_query;
 use web::body::FormBody;
 use web::components::Panel;
 use web::forms::lenient::Lenient;
-use web::forms::{ACTION, FieldKind, Form, FormData, button, text};
+use web::forms::{FieldKind, Form, button};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
@@ -134,28 +134,44 @@ pub(super) async fn page(page: ManagerPage, query: Query<Lenient<PosterQuery>>) 
     PosterTemplate { l10n: &page.l10n, subject: &subject, poster: &poster }.show(&page, done(&page.l10n, &query.done))
 }
 
+#[derive(Deserialize)]
+pub(super) struct PosterForm {
+    #[serde(rename = "do")]
+    action: PosterAction,
+    description: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum PosterAction {
+    Save,
+    Remove,
+    #[serde(other)]
+    Unknown,
+}
+
 pub(super) async fn save(
     page: ManagerPage,
     query: Query<Lenient<PosterQuery>>,
-    FormBody(sent): FormBody<FormData>,
+    FormBody(sent): FormBody<Lenient<PosterForm>>,
 ) -> HttpResult {
     let page = page.erase_right();
     let l10n = &page.l10n;
     let subject = own_subject(&page, &query.show).await?;
     let poster = posters::read_one(&page.database.reader, &subject).await.map_err(HttpError::internal)?;
     let editor = PosterTemplate { l10n, subject: &subject, poster: &poster };
-    if let Some(flash) = editor.form().stale(l10n, &sent) {
+    if let Some(flash) = editor.form().stale(l10n, &sent.pairs) {
         return editor.show(&page, flash);
     }
-    let description = text(&sent, "description").replace("\r\n", "\n");
+    let description = sent.description.replace("\r\n", "\n");
     if description.chars().count() > DESCRIPTION_CHARS_MAX {
         let invalid = validation_error!("description", "bad-office-text", max = DESCRIPTION_CHARS_MAX);
-        return editor.show(&page, Flash::refused(field_refusal(l10n, &invalid), sent));
+        return editor.show(&page, Flash::refused(field_refusal(l10n, &invalid), sent.pairs));
     }
-    let edit = match text(&sent, ACTION) {
-        "save" => PosterEdit::Description(description),
-        "remove" => PosterEdit::Picture(String::new()),
-        _ => return Err(HttpError::bad_request(l10n.tr("office-no-action"))),
+    let edit = match sent.action {
+        PosterAction::Save => PosterEdit::Description(description),
+        PosterAction::Remove => PosterEdit::Picture(String::new()),
+        PosterAction::Unknown => return Err(HttpError::bad_request(l10n.tr("office-no-action"))),
     };
     page.edit_poster(&page.principal.name, &subject, edit).await.map_err(HttpError::internal)?;
     Ok(redirect(&format!("{}&done=saved", address(POSTER, &subject))))

@@ -3,11 +3,12 @@
 use actix_web::web::Query;
 use devices::checkout::{ProviderAccount, stripe};
 use domain::validation::ValidationError;
+use serde::Deserialize;
 use serde_json::json;
 use uuid::Uuid;
 use web::body::FormBody;
 use web::forms::lenient::Lenient;
-use web::forms::{ACTION, Field, FieldKind, Form, FormData, button, explain, text};
+use web::forms::{Field, FieldKind, Form, FormData, button, explain};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
@@ -79,27 +80,51 @@ pub(super) async fn page(page: OwnerPage, query: Query<Lenient<DoneQuery>>) -> H
     show(&page, &active.settings, done(&page.l10n, &query.done))
 }
 
-fn typed_site(form: &FormData) -> ShopSettingsEdit {
-    let address = text(form, "public_url").trim_end_matches('/');
+#[derive(Deserialize)]
+pub(super) struct ShopSettingsForm {
+    #[serde(rename = "do")]
+    action: ShopSettingsAction,
+    public_url: String,
+    terms_url: String,
+    contact: String,
+    /// It is the address of the payment provider.
+    address: String,
+    secret_key: String,
+    webhook_secret: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum ShopSettingsAction {
+    Site,
+    Account,
+    Try,
+    Forget,
+    #[serde(other)]
+    Unknown,
+}
+
+fn typed_site(form: &ShopSettingsForm) -> ShopSettingsEdit {
+    let address = form.public_url.trim_end_matches('/');
     ShopSettingsEdit::Site {
         site_id: Uuid::now_v7().simple().to_string(),
         public_url: address.strip_suffix("/shop").unwrap_or(address).to_ascii_lowercase(),
-        terms_url: text(form, "terms_url").to_owned(),
-        contact: text(form, "contact").to_owned(),
+        terms_url: form.terms_url.clone(),
+        contact: form.contact.clone(),
     }
 }
 
 /// An empty field keeps its secret, but a stored secret is never used with another server.
-fn typed_account(form: &FormData, stored: &ProviderAccount) -> ShopSettingsEdit {
-    let address = text(form, "address").trim_end_matches('/');
-    let secret = |name, kept: &str| match text(form, name) {
+fn typed_account(form: &ShopSettingsForm, stored: &ProviderAccount) -> ShopSettingsEdit {
+    let address = form.address.trim_end_matches('/');
+    let secret = |typed: &str, kept: &str| match typed {
         "" if address == stored.address => kept.to_owned(),
         typed => typed.to_owned(),
     };
     ShopSettingsEdit::Account(ProviderAccount {
         provider: "stripe".to_owned(),
-        secret_key: secret("secret_key", &stored.secret_key),
-        webhook_secret: secret("webhook_secret", &stored.webhook_secret),
+        secret_key: secret(&form.secret_key, &stored.secret_key),
+        webhook_secret: secret(&form.webhook_secret, &stored.webhook_secret),
         address: address.to_owned(),
     })
 }
@@ -112,26 +137,30 @@ async fn try_key(l10n: &Localizer, active: &ActiveShopSettings) -> Result<(), Ht
     })
 }
 
-pub(super) async fn act(page: OwnerPage, FormBody(form): FormBody<FormData>) -> HttpResult {
+pub(super) async fn act(page: OwnerPage, FormBody(form): FormBody<Lenient<ShopSettingsForm>>) -> HttpResult {
     let l10n = &page.l10n;
     let active = page.settings.fresh().await.map_err(HttpError::internal)?;
     let settings = &active.settings;
-    let action = text(&form, ACTION);
+    let action = form.action;
     let edit = match action {
-        "site" => typed_site(&form),
-        "account" | "try" => typed_account(&form, &settings.account),
-        "forget" => ShopSettingsEdit::Account(ProviderAccount::default()),
-        _ => return Err(HttpError::bad_request(l10n.tr("office-no-action"))),
+        ShopSettingsAction::Site => typed_site(&form),
+        ShopSettingsAction::Account | ShopSettingsAction::Try => typed_account(&form, &settings.account),
+        ShopSettingsAction::Forget => ShopSettingsEdit::Account(ProviderAccount::default()),
+        ShopSettingsAction::Unknown => return Err(HttpError::bad_request(l10n.tr("office-no-action"))),
     };
-    let current = if action == "site" { site_form(l10n, settings) } else { account_form(l10n, &settings.account) };
-    if let Some(flash) = current.stale(l10n, &form) {
+    let current = if action == ShopSettingsAction::Site {
+        site_form(l10n, settings)
+    } else {
+        account_form(l10n, &settings.account)
+    };
+    if let Some(flash) = current.stale(l10n, &form.pairs) {
         return show(&page, settings, flash);
     }
     if let Err(invalid) = edit.check() {
-        return show(&page, settings, Flash::refused(field_refusal(l10n, &invalid), form));
+        return show(&page, settings, Flash::refused(field_refusal(l10n, &invalid), form.pairs));
     }
     page.settings.save(&page.principal.name, &edit).await.map_err(HttpError::internal)?;
-    if action != "try" {
+    if action != ShopSettingsAction::Try {
         return Ok(redirect(&format!("{SETTINGS}?done=saved")));
     }
 

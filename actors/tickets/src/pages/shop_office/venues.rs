@@ -5,11 +5,12 @@ use std::time::{Duration, Instant};
 use actix_web::web::{Path, Query};
 use domain::ids::TillId;
 use messages::v1::business::{Directory, TillRecord};
+use serde::Deserialize;
 use serde_json::json;
 use web::body::FormBody;
 use web::components::{PageLink, Panel, PanelRow, StatusTone, dotted};
-use web::forms::lenient::Lenient;
-use web::forms::{self, Field, FieldKind, Form, FormData, button, choice};
+use web::forms::lenient::{Lenient, parsed};
+use web::forms::{self, Field, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
@@ -186,14 +187,20 @@ pub(super) async fn page(page: ManagerPage, store: Path<String>, query: Query<Le
     show(&page, &active, &store, done(&page.l10n, &query.done)).await
 }
 
+#[derive(Deserialize)]
+pub(super) struct VenueShopForm {
+    #[serde(deserialize_with = "parsed")]
+    till: Option<u32>,
+}
+
 fn read(
     page: &ShopOfficePage,
     store: &str,
     stored: &VenueShop,
-    sent: &FormData,
+    sent: &Lenient<VenueShopForm>,
 ) -> Result<ShopSettingsEdit, HttpError> {
-    let mut values = forms::read(&page.l10n, &fields(page, store, stored), sent)?;
-    values["till"] = json!(forms::text(sent, "till").parse().ok().map(TillId));
+    let mut values = forms::read(&page.l10n, &fields(page, store, stored), &sent.pairs)?;
+    values["till"] = json!(sent.till.map(TillId));
     let shop = serde_json::from_value(values.into()).map_err(HttpError::internal)?;
     let edit = ShopSettingsEdit::Venue { store: store.to_owned(), shop };
     edit.check().map_err(|invalid| field_refusal(&page.l10n, &invalid))?;
@@ -209,19 +216,23 @@ async fn await_first_report(page: &ShopOfficePage, store: &str) -> Result<(), Ht
     Ok(())
 }
 
-pub(super) async fn save(page: ManagerPage, store: Path<String>, FormBody(sent): FormBody<FormData>) -> HttpResult {
+pub(super) async fn save(
+    page: ManagerPage,
+    store: Path<String>,
+    FormBody(sent): FormBody<Lenient<VenueShopForm>>,
+) -> HttpResult {
     let page = page.erase_right();
     require_venue(&page, &store).await?;
     let active = page.settings.fresh().await.map_err(HttpError::internal)?;
     let stored = active.settings.venue(&store);
-    if let Some(flash) = form(&page, &store, &stored).stale(&page.l10n, &sent) {
+    if let Some(flash) = form(&page, &store, &stored).stale(&page.l10n, &sent.pairs) {
         return show(&page, &active, &store, flash).await;
     }
     match read(&page, &store, &stored, &sent) {
         Ok(edit) => page.settings.save(&page.principal.name, &edit).await.map_err(HttpError::internal)?,
-        Err(refusal) => return show(&page, &active, &store, Flash::refused(refusal, sent)).await,
+        Err(refusal) => return show(&page, &active, &store, Flash::refused(refusal, sent.pairs)).await,
     }
-    if stored.till.is_none() && !forms::text(&sent, "till").is_empty() {
+    if stored.till.is_none() && sent.till.is_some() {
         await_first_report(&page, &store).await?;
     }
     Ok(redirect(&format!("{}?done=saved", venue_address(&store))))

@@ -10,7 +10,7 @@ use chrono::NaiveDate;
 use domain::ids::ReceiptId;
 use serde::Deserialize;
 use uuid::Uuid;
-use web::forms::{FormData, text};
+use web::forms::lenient::{Lenient, parsed};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::redirect;
 use web::throttle::Throttle;
@@ -22,7 +22,7 @@ use crate::ids::{SessionId, ShowId};
 use crate::pages::public::html;
 use crate::pages::public::listing::{ListingTemplate, ProgrammeDay, SeatShortage, first_day};
 use crate::pages::public::offer::{SeatsQuote, SessionOffer, WishRefusal};
-use crate::pages::public::views::{OnlineSaleView, SeatOrderTemplate, SeatsQuoteView, read_wish};
+use crate::pages::public::views::{OnlineSaleView, SeatOrderForm, SeatOrderTemplate, SeatsQuoteView, read_wish};
 use crate::seats::SeatState;
 use crate::shop::billing::{BillRefusal, BillRequest, PurchaseBill};
 use crate::shop::mirror::VenueMirror;
@@ -138,12 +138,16 @@ impl ShopWindow {
         self.visit.shop.pricing.quote(request).await.map_err(ShopError::Bill)
     }
 
-    pub(super) async fn quote(&self, id: SessionId, sent: &FormData) -> Result<SeatsQuoteView, HttpError> {
+    pub(super) async fn quote(
+        &self,
+        id: SessionId,
+        sent: &Lenient<SeatOrderForm>,
+    ) -> Result<SeatsQuoteView, HttpError> {
         let front = &self.visit.front;
         let offer = self.offer(id)?;
         let quote = offer.quote(&read_wish(sent)).map_err(|refusal| self.wish_refusal(refusal))?;
         let view = SeatsQuoteView::new(front, &offer.plan, &quote);
-        let promo_code = text(sent, "promo").trim();
+        let promo_code = &sent.promo;
         Ok(match self.trying_code(promo_code, self.bill(id, &quote, promo_code)).await {
             Ok(bill) => view.with_bill(front, &bill),
             Err(refusal) => view.without_total(refusal.message(&front.l10n)),
@@ -177,7 +181,7 @@ impl ShopWindow {
     pub(super) async fn render_session(
         &self,
         id: SessionId,
-        sent: &FormData,
+        sent: &Lenient<SeatOrderForm>,
         outcome: Result<SeatsQuoteView, HttpError>,
     ) -> HttpResult {
         let offer = match self.offer(id) {
@@ -235,18 +239,24 @@ pub(super) async fn venues(shop: Data<TicketShop>, request: HttpRequest) -> Http
     }
 }
 
+#[derive(Deserialize)]
+pub(super) struct ProgrammeQuery {
+    #[serde(deserialize_with = "parsed")]
+    day: Option<NaiveDate>,
+}
+
 pub(super) async fn programme(
     shop: Data<TicketShop>,
     request: HttpRequest,
     store: Path<String>,
-    query: Query<FormData>,
+    query: Query<Lenient<ProgrammeQuery>>,
 ) -> HttpResult {
-    ShopWindow::open(shop, &request, &store).await?.render_programme(text(&query, "day").parse().ok(), None).await
+    ShopWindow::open(shop, &request, &store).await?.render_programme(query.day, None).await
 }
 
 pub(super) async fn session(shop: Data<TicketShop>, request: HttpRequest, path: Path<ShopSessionPath>) -> HttpResult {
     let window = ShopWindow::open(shop, &request, &path.store).await?;
-    window.render_session(path.session, &FormData::new(), Ok(SeatsQuoteView::default())).await
+    window.render_session(path.session, &Lenient::default(), Ok(SeatsQuoteView::default())).await
 }
 
 pub(super) async fn seats(shop: Data<TicketShop>, request: HttpRequest, path: Path<ShopSessionPath>) -> HttpResult {
@@ -259,7 +269,7 @@ pub(super) async fn quote(
     shop: Data<TicketShop>,
     request: HttpRequest,
     path: Path<ShopSessionPath>,
-    sent: Query<FormData>,
+    sent: Query<Lenient<SeatOrderForm>>,
 ) -> HttpResult {
     let window = ShopWindow::open(shop, &request, &path.store).await.map_err(HttpError::as_json)?;
     Ok(HttpResponse::Ok().json(window.quote(path.session, &sent).await.map_err(HttpError::as_json)?))

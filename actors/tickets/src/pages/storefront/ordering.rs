@@ -4,7 +4,7 @@ use actix_web::HttpRequest;
 use actix_web::web::{Data, Path};
 use uuid::Uuid;
 use web::body::FormBody;
-use web::forms::{ACTION, FormData, text};
+use web::forms::lenient::Lenient;
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::redirect;
 
@@ -13,7 +13,7 @@ use super::paths::order_path;
 use super::visit::ShopVisit;
 use crate::ids::SessionId;
 use crate::pages::public::offer::TicketWish;
-use crate::pages::public::views::{SeatsQuoteView, read_wish};
+use crate::pages::public::views::{SeatOrderAction, SeatOrderForm, SeatsQuoteView, read_wish};
 use crate::shop::billing::PurchaseBill;
 use crate::shop::purchase::{NewPurchase, Purchase, PurchaseEnding, PurchaseStatus, SeatWish, TicketBuyer};
 use crate::shop::refusal::ShopRefusal;
@@ -37,16 +37,16 @@ struct SentOrder<'a> {
 }
 
 impl SentOrder<'_> {
-    fn read(session: SessionId, sent: &FormData) -> Option<SentOrder<'_>> {
+    fn read(session: SessionId, sent: &Lenient<SeatOrderForm>) -> Option<SentOrder<'_>> {
         Some(SentOrder {
-            id: text(sent, "id").parse().ok()?,
+            id: sent.id?,
             session,
             wish: read_wish(sent),
-            is_suggested: !text(sent, "suggested").is_empty(),
-            name: text(sent, "name").trim(),
-            email: text(sent, "email").trim(),
-            promo_code: text(sent, "promo").trim(),
-            shown_total: text(sent, "shown"),
+            is_suggested: sent.suggested,
+            name: &sent.name,
+            email: &sent.email,
+            promo_code: &sent.promo,
+            shown_total: &sent.shown,
         })
     }
 
@@ -190,10 +190,10 @@ pub(super) async fn order(
     shop: Data<TicketShop>,
     request: HttpRequest,
     path: Path<ShopSessionPath>,
-    FormBody(sent): FormBody<FormData>,
+    FormBody(sent): FormBody<Lenient<SeatOrderForm>>,
 ) -> HttpResult {
     let mut window = ShopWindow::open(shop.clone(), &request, &path.store).await?;
-    if text(&sent, ACTION) == "quote" {
+    if sent.action == SeatOrderAction::Quote {
         // The browser scrolls to the sums, so a refusal must stand there too.
         let refused =
             |refusal: HttpError| SeatsQuoteView::default().without_total(refusal.message(&window.visit.front.l10n));

@@ -6,9 +6,10 @@ use actix_web::http::header::ContentDisposition;
 use actix_web::web::{Data, Path, Query};
 use actix_web::{HttpRequest, HttpResponse};
 use domain::money::Money;
+use serde::Deserialize;
 use uuid::Uuid;
 use web::body::FormBody;
-use web::forms::{ACTION, FormData, text, texts};
+use web::forms::lenient::{Lenient, Repeated, parsed};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::redirect;
 use web::texts::language_of;
@@ -16,7 +17,7 @@ use web::throttle::Throttle;
 
 use super::ordering::next_page;
 use super::paths::order_path;
-use super::purchase_view::{BuyerArrival, PurchaseTemplate, paid_total};
+use super::purchase_view::{ArrivalQuery, BuyerArrival, PurchaseTemplate, paid_total};
 use super::visit::ShopVisit;
 use crate::pages::public::html;
 use crate::shop::billing::{BillRequest, PurchaseBill};
@@ -27,6 +28,28 @@ use crate::shop::{ShopError, TicketShop};
 
 /// It counts for each order how often the provider was asked in vain, since the provider limits our requests.
 static VAIN_CHECKS: LazyLock<Throttle> = LazyLock::new(Throttle::default);
+
+#[derive(Deserialize)]
+pub(super) struct BuyerForm {
+    #[serde(rename = "do")]
+    action: BuyerAction,
+    /// It is the id of a refund.
+    #[serde(deserialize_with = "parsed")]
+    id: Option<Uuid>,
+    #[serde(rename = "ticket")]
+    tickets: Repeated,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum BuyerAction {
+    Pay,
+    Abandon,
+    Enquire,
+    Refund,
+    #[serde(other)]
+    Unknown,
+}
 
 struct PurchaseVisit {
     visit: ShopVisit,
@@ -86,17 +109,17 @@ impl PurchaseVisit {
     }
 
     /// No terms give more than was paid, so the venue only answers with what they do give.
-    fn refund_enquiry(&self, sent: &FormData) -> RefundWish {
+    fn refund_enquiry(&self, sent: &BuyerForm) -> RefundWish {
         RefundWish {
-            id: text(sent, "id").parse().unwrap_or_else(|_| Uuid::now_v7()),
-            tickets: texts(sent, "ticket").filter_map(|index| index.parse().ok()).collect(),
+            id: sent.id.unwrap_or_else(Uuid::now_v7),
+            tickets: sent.tickets.iter().filter_map(|index| index.parse().ok()).collect(),
             basis: RefundBasis::Terms { least: paid_total(&self.purchase) + Money::from_minor(1) },
             by: String::new(),
         }
     }
 
-    fn accepted_offer(&self, sent: &FormData) -> Option<RefundWish> {
-        let id: Uuid = text(sent, "id").parse().ok()?;
+    fn accepted_offer(&self, sent: &BuyerForm) -> Option<RefundWish> {
+        let id = sent.id?;
         let offer = self.purchase.refunds.iter().find(|refund| refund.wish.id == id)?;
         let RefundStatus::Offered(least) = offer.status else { return None };
         let tickets = offer.wish.tickets.clone();
@@ -116,18 +139,18 @@ impl PurchaseVisit {
     }
 
     /// Returns the page that follows.
-    async fn act(&self, sent: &FormData) -> Result<String, HttpError> {
+    async fn act(&self, sent: &BuyerForm) -> Result<String, HttpError> {
         let shop = &self.visit.shop;
         let id = self.purchase.id;
-        let done = match text(sent, ACTION) {
-            "pay" => shop.checkout(id).await.map(|purchase| next_page(&purchase)),
-            "abandon" => shop.abandon(id).await.map(|_| order_path(id)),
-            "enquire" | "refund" if !self.visit.venue().guests_may_refund => {
+        let done = match sent.action {
+            BuyerAction::Pay => shop.checkout(id).await.map(|purchase| next_page(&purchase)),
+            BuyerAction::Abandon => shop.abandon(id).await.map(|_| order_path(id)),
+            BuyerAction::Enquire | BuyerAction::Refund if !self.visit.venue().guests_may_refund => {
                 return Err(HttpError::against_rules(self.visit.front.l10n.tr("buy-refund-not-here")));
             }
-            "enquire" => self.refund(Some(self.refund_enquiry(sent))).await,
-            "refund" => self.refund(self.accepted_offer(sent)).await,
-            _ => return Err(HttpError::no_such_page()),
+            BuyerAction::Enquire => self.refund(Some(self.refund_enquiry(sent))).await,
+            BuyerAction::Refund => self.refund(self.accepted_offer(sent)).await,
+            BuyerAction::Unknown => return Err(HttpError::no_such_page()),
         };
         done.map_err(|error| self.visit.refusal(error))
     }
@@ -137,7 +160,7 @@ pub(super) async fn page(
     shop: Data<TicketShop>,
     request: HttpRequest,
     id: Path<String>,
-    query: Query<FormData>,
+    query: Query<Lenient<ArrivalQuery>>,
 ) -> HttpResult {
     let mut order = PurchaseVisit::begin(shop, &request, &id).await?;
     let arrival = BuyerArrival::read(&query);
@@ -151,7 +174,7 @@ pub(super) async fn act(
     shop: Data<TicketShop>,
     request: HttpRequest,
     id: Path<String>,
-    FormBody(sent): FormBody<FormData>,
+    FormBody(sent): FormBody<Lenient<BuyerForm>>,
 ) -> HttpResult {
     let order = PurchaseVisit::begin(shop, &request, &id).await?;
     match order.act(&sent).await {

@@ -3,8 +3,9 @@
 use askama::Template;
 use domain::money::Money;
 use domain::word::word_of;
+use serde::Deserialize;
 use uuid::Uuid;
-use web::forms::{FormData, text};
+use web::forms::lenient::parsed;
 use web::qr::QrGrid;
 
 use super::choosing::is_unpaid;
@@ -33,14 +34,22 @@ pub(super) enum BuyerArrival {
     FromRefund(Uuid),
 }
 
+#[derive(Deserialize)]
+pub(super) struct ArrivalQuery {
+    paid: bool,
+    changed: bool,
+    #[serde(deserialize_with = "parsed")]
+    refund: Option<Uuid>,
+}
+
 impl BuyerArrival {
-    pub(super) fn read(query: &FormData) -> BuyerArrival {
-        if !text(query, "paid").is_empty() {
+    pub(super) fn read(query: &ArrivalQuery) -> BuyerArrival {
+        if query.paid {
             BuyerArrival::FromPaying
-        } else if !text(query, "changed").is_empty() {
+        } else if query.changed {
             BuyerArrival::WithChanges
         } else {
-            text(query, "refund").parse().map_or(BuyerArrival::ByLink, BuyerArrival::FromRefund)
+            query.refund.map_or(BuyerArrival::ByLink, BuyerArrival::FromRefund)
         }
     }
 }

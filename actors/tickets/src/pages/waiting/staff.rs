@@ -4,7 +4,7 @@ use actix_web::web::Query;
 use serde::Deserialize;
 use web::address::escaped;
 use web::body::FormBody;
-use web::bulk::{BulkActions, PickedRows};
+use web::bulk::{BulkActions, BulkSelection, PickedRows};
 use web::forms::lenient::{Lenient, parsed};
 use web::forms::{Form, button};
 use web::http_error::{HttpError, HttpResult};
@@ -40,6 +40,7 @@ struct LineQuery {
     store: String,
     #[serde(deserialize_with = "parsed")]
     session: Option<SessionId>,
+    selection: BulkSelection,
 }
 
 fn line_address(store: &str, session: SessionId) -> String {
@@ -151,7 +152,7 @@ async fn line_section<R>(page: &Page<R, TicketShop>, query: &LineQuery) -> Resul
 
 async fn confirm_removal(page: Page<ServeOnlineBuyers, TicketShop>, query: Query<Lenient<LineQuery>>) -> HttpResult {
     let l10n = &page.l10n;
-    let picked = PickedRows::read(l10n, &query.pairs)?;
+    let picked = PickedRows::read(l10n, &query.selection)?;
     let guests = query.picked_guests(&page, &picked).await?;
     let offers = page.offers_to(&guests).await.map_err(HttpError::internal)?;
     let table = guest_table(&page, &guests, &offers);
@@ -167,7 +168,7 @@ async fn confirm_removal(page: Page<ServeOnlineBuyers, TicketShop>, query: Query
 
 async fn remove(page: Page<ServeOnlineBuyers, TicketShop>, FormBody(form): FormBody<Lenient<LineQuery>>) -> HttpResult {
     let l10n = &page.l10n;
-    let mut guests = form.picked_guests(&page, &PickedRows::read(l10n, &form.pairs)?).await?;
+    let mut guests = form.picked_guests(&page, &PickedRows::read(l10n, &form.selection)?).await?;
     // Seats that come free must not be offered to those who are about to go.
     guests.sort_by_key(|guest| !guest.is_waiting());
     for guest in &guests {
