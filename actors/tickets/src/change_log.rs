@@ -57,7 +57,7 @@ fn setup_records(setup: &VenueSetup) -> RecordsBySubject {
 pub(crate) fn venue_records(venue: &Venue) -> RecordsBySubject {
     let programme: &Programme = &venue.programme();
     let mut records = setup_records(&programme.setup);
-    for (id, hall) in venue.halls().iter().filter(|(_, hall)| !hall.design.is_removed) {
+    for (id, hall) in venue.timetable().halls().iter().filter(|(_, hall)| !hall.design.is_removed) {
         let zones = Vec::from_iter(hall.plan.zones_in_use().map(|(_, zone)| &zone.name));
         let record = json!({ "name": hall.design.name, "seats": hall.plan.capacity(), "zones": zones });
         records.insert(format!("hall {id}"), record);

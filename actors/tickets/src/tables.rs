@@ -109,3 +109,6 @@ impl<V: Serialize + DeserializeOwned> StoredTable for SingleRecord<V> {
         Ok(())
     }
 }
+
+/// A table with the name under which it is stored.
+pub(crate) type NamedTable<'a> = (&'static str, &'a mut dyn StoredTable);

@@ -70,7 +70,7 @@ pub fn register(context: &mut NodeContext, database: Database) -> Result<TicketS
     let tree = context.tree.group("tickets", Strategy::OneForOne);
     let clock = context.clock.clone();
     let (publish, awaited) = watch::channel(Vec::new());
-    let publish = move |venue: &Venue| drop(publish.send_replace(venue.outstanding()));
+    let publish = move |venue: &Venue| drop(publish.send_replace(venue.machines().outstanding()));
     let venue: WriterHandle<Venue> = WriterHandle::register(
         tree,
         "tickets/server",

@@ -29,7 +29,7 @@ pub(super) fn routes() -> [GuardedRoute; 2] {
 
 /// Lists the agents of this page together with those of the settings file.
 pub(super) async fn names(page: &ManagerPage) -> Result<BTreeSet<String>, HttpError> {
-    let mut names = page.run(&page.l10n, |venue, _| Ok(venue.agent_names())).await?;
+    let mut names = page.run(&page.l10n, |venue, _| Ok(venue.agents().names())).await?;
     names.extend(page.agents.keys().cloned());
     Ok(names)
 }
@@ -102,7 +102,7 @@ async fn carry_out(page: &ManagerPage, form: &AgentForm) -> Result<Option<Sectio
     let mut section = Section::new(name.clone()).note(l10n.tr("agents-token-once"));
     section.facts.push((l10n.tr("column-token"), token));
     let stored = change_venue(page, move |venue, now| {
-        let known = venue.agent_names();
+        let known = venue.agents().names();
         if is_new {
             require!(
                 known.iter().all(|other| other.to_lowercase() != name.to_lowercase()),

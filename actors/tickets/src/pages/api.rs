@@ -72,7 +72,9 @@ async fn booking_channel(server: &TicketServer, request: &HttpRequest) -> Result
     let hash = blake3::hash(header.as_bytes().strip_prefix(b"Bearer ").unwrap_or_default());
     let agent = match server.agents.iter().find(|(_, known)| **known == hash) {
         Some((name, _)) => Some(name.clone()),
-        None => server.run(&crate::localizer(Language::En), move |venue, _| Ok(venue.agent_with_token(hash))).await?,
+        None => {
+            server.run(&crate::localizer(Language::En), move |venue, _| Ok(venue.agents().with_token(hash))).await?
+        }
     };
     agent.map(BookingChannel::Agent).ok_or_else(|| HttpError::sign_in_needed(request))
 }
@@ -190,7 +192,7 @@ fn seats_on_sale(
     now: VenueTime,
 ) -> Result<SeatsOnSale, TicketError> {
     let programme = venue.programme();
-    let plan = venue.plan_of(id)?;
+    let plan = venue.timetable().plan_of(id)?;
     let scale = &programme.on_sale(id, now)?.scale;
     let tariffs_by_zone: Vec<_> =
         plan.zones.iter().map(|zone| programme.setup.public_tariffs(scale, &zone.name)).collect();
@@ -240,7 +242,7 @@ async fn book(
 }
 
 async fn booking(server: Data<TicketServer>, request: HttpRequest, id: Path<Uuid>) -> JsonResult<BookingResponse> {
-    answer(&server, &request, move |venue, _, _| venue.booking(*id).map(booking_response)).await
+    answer(&server, &request, move |venue, _, _| venue.bookings().with_id(*id).map(booking_response)).await
 }
 
 async fn cancel(server: Data<TicketServer>, request: HttpRequest, id: Path<Uuid>) -> JsonResult<EmptyObject> {

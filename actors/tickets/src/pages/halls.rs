@@ -94,7 +94,7 @@ fn upload_section(l10n: &Localizer, hall: HallId) -> Result<Section, HttpError> 
 
 async fn list(page: ManagerPage) -> HttpResult {
     let l10n = &page.l10n;
-    let mut halls = Vec::from_iter(page.run(l10n, |venue, _| Ok(venue.halls())).await?);
+    let mut halls = Vec::from_iter(page.run(l10n, |venue, _| Ok(venue.timetable().halls().clone())).await?);
     halls.retain(|(_, hall)| !hall.design.is_removed);
     let table = ReportBuilder::new(&halls)
         .text("hall", |(_, hall)| hall.design.name.clone())
@@ -111,7 +111,7 @@ async fn list(page: ManagerPage) -> HttpResult {
 }
 
 async fn find_hall(page: &ManagerPage, id: HallId) -> Result<Arc<Hall>, HttpError> {
-    let found = page.run(&page.l10n, move |venue, _| Ok(venue.halls().remove(&id))).await?;
+    let found = page.run(&page.l10n, move |venue, _| Ok(venue.timetable().halls().get(&id).cloned())).await?;
     match found.filter(|hall| !hall.design.is_removed) {
         Some(hall) => Ok(hall),
         None if id == NEW => Ok(Arc::default()),
@@ -278,7 +278,7 @@ async fn import_plan(
     };
 
     change_venue(page, move |venue, now| {
-        let before = match venue.halls().remove(&id) {
+        let before = match venue.timetable().halls().get(&id).cloned() {
             Some(hall) => hall.design.clone(),
             None => HallDesign { name: free_name(&venue.programme(), name), ..HallDesign::default() },
         };

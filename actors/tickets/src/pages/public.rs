@@ -63,7 +63,7 @@ pub(super) fn html(part: &impl Template) -> Result<String, HttpError> {
 fn offer_of(venue: &Venue, id: SessionId, now: VenueTime) -> Result<SessionOffer, TicketError> {
     let programme = venue.programme();
     let session = programme.on_sale(id, now)?.clone();
-    Ok(SessionOffer::new(&programme.setup, session, venue.plan_of(id)?.clone(), &venue.map(id)?))
+    Ok(SessionOffer::new(&programme.setup, session, venue.timetable().plan_of(id)?.clone(), &venue.map(id)?))
 }
 
 fn day_of(venue: &Venue, day: NaiveDate, now: VenueTime) -> Result<ProgrammeDay, TicketError> {
@@ -234,7 +234,7 @@ async fn book(
 
 async fn booking(server: Data<TicketServer>, request: HttpRequest, id: Path<Uuid>) -> HttpResult {
     let visit = PublicVisit::begin(server, &request).await?;
-    let booking = match visit.run(move |venue, _| venue.booking(*id)).await {
+    let booking = match visit.run(move |venue, _| venue.bookings().with_id(*id)).await {
         Ok(booking) => booking,
         Err(refusal) => return visit.render_programme(None, Some(&refusal)).await,
     };

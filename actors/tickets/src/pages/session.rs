@@ -128,13 +128,13 @@ struct SessionOverview {
 }
 
 fn read_overview(venue: &Venue, id: SessionId, now: VenueTime) -> Result<SessionOverview, TicketError> {
-    let (session, plan) = venue.session(id)?;
+    let (session, plan) = venue.timetable().session(id)?;
     Ok(SessionOverview {
-        rules: venue.seat_rules(session.hall),
+        rules: venue.seat_rules().of_hall(session.hall),
         session: session.clone(),
         plan: plan.clone(),
         map: venue.map(id)?,
-        bookings: venue.bookings_of(id),
+        bookings: venue.bookings().of_session(id),
         programme: venue.programme(),
         tills: venue.holdings(),
         readmission_count: venue.readmission_count(id, now),
@@ -256,10 +256,10 @@ impl SessionForm {
         if !chosen.is_empty() {
             return Ok(chosen);
         }
-        let plan = venue.plan_of(id)?;
+        let plan = venue.timetable().plan_of(id)?;
         let map = venue.map(id)?;
-        let (session, _) = venue.session(id)?;
-        let ruled: BTreeSet<SeatNo> = venue.seat_rules(session.hall).into_values().flatten().collect();
+        let (session, _) = venue.timetable().session(id)?;
+        let ruled: BTreeSet<SeatNo> = venue.seat_rules().of_hall(session.hall).into_values().flatten().collect();
         let is_in_zone = |seat: &SeatNo| plan.seat(*seat).is_some_and(|seat| plan.zone_of(seat).name == self.zone);
         let can_change = |seat: &SeatNo| match map.state(*seat) {
             _ if !self.always.is_empty() => ruled.contains(seat) != (self.action == SessionAction::Keep),
@@ -286,7 +286,7 @@ impl SessionForm {
         by: &str,
         now: VenueTime,
     ) -> Result<(), TicketError> {
-        let (session, plan) = venue.session(id)?;
+        let (session, plan) = venue.timetable().session(id)?;
         let seats = self.target_seats(venue, id)?;
         match mark {
             _ if !self.always.is_empty() => {

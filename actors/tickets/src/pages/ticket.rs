@@ -104,7 +104,7 @@ pub(super) struct OwedQuery {
 
 pub(super) async fn owed(page: Page<ViewSales, TicketServer>, query: Query<Lenient<OwedQuery>>) -> HttpResult {
     let l10n = &page.l10n;
-    let mut owed = page.run(l10n, |venue, _| Ok(Vec::from_iter(venue.owed_tickets().cloned()))).await?;
+    let mut owed = page.run(l10n, |venue, _| Ok(Vec::from_iter(venue.refund_rules().owed_tickets().cloned()))).await?;
     owed.sort_by_key(|sold| (sold.ticket.starts, sold.issue.till, sold.issue.number));
     let table = ReportBuilder::new(&owed)
         .text("number", |sold| sold.number())
@@ -138,7 +138,7 @@ pub(super) async fn inbox(page: Page<(), TicketServer>, topic: Rc<PageTopic>) ->
     let l10n = &page.l10n;
     // Some guests never come for their money, and must not keep the inbox full for good.
     let count = page.run(l10n, |venue, now| {
-        Ok(venue.owed_tickets().filter(|sold| sold.ticket.starts + KEPT > now.naive_local()).count())
+        Ok(venue.refund_rules().owed_tickets().filter(|sold| sold.ticket.starts + KEPT > now.naive_local()).count())
     });
     let count = count.await?;
     part.inbox.extend((count > 0).then(|| InboxEntry {

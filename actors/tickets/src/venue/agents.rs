@@ -22,12 +22,14 @@ use super::Venue;
 use super::bookings::BookingChannel;
 use super::recovery::VenueChange;
 use super::sales::SoldTicket;
+use super::sold::SoldTickets;
 use crate::VenueTime;
 use crate::admission::BarReason;
 use crate::code::TicketPublicKey;
 use crate::ids::TicketId;
 use crate::seats::SeatMark;
 use crate::setup::check_name;
+use crate::tables::{NamedTable, RecordTable, SingleRecord};
 use crate::ticket::{TICKETS_MAX, Ticket, TicketIssue};
 use crate::ticket_error::{TicketError, ensure};
 use crate::wire::{BookingRequest, ReceiptNeeds, RefundPosting};
@@ -37,8 +39,6 @@ pub const AGENTS: TillId = TillId(1_000_000);
 const AGENTS_MAX: usize = 200;
 
 type AgentTokenHash = [u8; blake3::OUT_LEN];
-/// It has the agents that were made on the page, by name. Those of the settings file are not stored.
-pub(super) type AgentTokens = BTreeMap<String, AgentTokenHash>;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct AgentSale {
@@ -134,20 +134,50 @@ fn taxed_price(ticket: &Ticket, rules: &TaxRules) -> TaxedPrice {
     }
 }
 
-impl Venue {
-    pub(crate) fn agent_names(&self) -> BTreeSet<String> {
-        self.agents.keys().cloned().collect()
+#[derive(Debug, Default)]
+pub(crate) struct VenueAgents {
+    /// It has the agents that were made on the page, by name. Those of the settings file are not stored.
+    tokens: SingleRecord<BTreeMap<String, AgentTokenHash>>,
+    sales: RecordTable<Uuid, AgentSale>,
+}
+
+impl VenueAgents {
+    pub(super) fn tables(&mut self) -> Vec<NamedTable<'_>> {
+        vec![("agents", &mut self.tokens), ("agent_sale", &mut self.sales)]
     }
 
-    pub(crate) fn agent_with_token(&self, hash: blake3::Hash) -> Option<String> {
-        self.agents.iter().find(|(_, known)| hash == **known).map(|(name, _)| name.clone())
+    pub(crate) fn names(&self) -> BTreeSet<String> {
+        self.tokens.keys().cloned().collect()
+    }
+
+    pub(crate) fn with_token(&self, hash: blake3::Hash) -> Option<String> {
+        self.tokens.iter().find(|(_, known)| hash == **known).map(|(name, _)| name.clone())
+    }
+
+    fn sale(&self, agent: &str, id: Uuid) -> Result<&AgentSale, TicketError> {
+        self.sales.get(&id).filter(|sale| sale.agent == agent).ok_or(TicketError::NoTicket)
+    }
+
+    pub(super) fn has_sale(&self, id: Uuid) -> bool {
+        self.sales.contains_key(&id)
+    }
+
+    /// Forgets the sales whose tickets the venue no longer keeps.
+    pub(super) fn keep_sales_of(&mut self, tickets: &SoldTickets) {
+        self.sales.retain(|_, sale| sale.tickets.iter().any(|id| tickets.contains_key(id)));
+    }
+}
+
+impl Venue {
+    pub(crate) fn agents(&self) -> &VenueAgents {
+        &self.agents
     }
 
     /// Adds the agent, or ends its earlier token.
     pub(crate) fn put_agent(&mut self, name: &str, hash: blake3::Hash, now: VenueTime) -> Result<(), ValidationError> {
         check_name(name)?;
         require!(
-            self.agents.contains_key(name) || self.agents.len() < AGENTS_MAX,
+            self.agents.tokens.contains_key(name) || self.agents.tokens.len() < AGENTS_MAX,
             "",
             "bad-many-rows",
             max = AGENTS_MAX
@@ -164,8 +194,8 @@ impl Venue {
             self.cancel_booking(id, by, now)?;
         }
         let quota = SeatMark::Quota(name.to_owned());
-        for hall in self.halls().into_keys() {
-            if let Some(seats) = self.seat_rules(hall).get(&quota) {
+        for hall in Vec::from_iter(self.timetable.halls().keys().copied()) {
+            if let Some(seats) = self.seat_rules.of_hall(hall).get(&quota) {
                 self.put_seat_rule(hall, seats, None, by, now);
             }
         }
@@ -189,10 +219,10 @@ impl Venue {
         now: VenueTime,
     ) -> Result<(), TicketError> {
         let id = request.id;
-        if self.agent_sales.contains_key(&id) {
+        if self.agents.sales.contains_key(&id) {
             return Ok(());
         }
-        ensure(!id.is_nil() && (request.session != 0 || self.booking(id).is_ok()), TicketError::NoBooking)?;
+        ensure(!id.is_nil() && (request.session != 0 || self.bookings.with_id(id).is_ok()), TicketError::NoBooking)?;
         if request.name.is_empty() {
             agent.clone_into(&mut request.name);
         }
@@ -237,18 +267,14 @@ impl Venue {
         Ok(())
     }
 
-    fn agent_sale(&self, agent: &str, id: Uuid) -> Result<&AgentSale, TicketError> {
-        self.agent_sales.get(&id).filter(|sale| sale.agent == agent).ok_or(TicketError::NoTicket)
-    }
-
     pub(crate) fn agent_tickets(&self, agent: &str, id: Uuid, now: VenueTime) -> Result<Vec<AgentTicket>, TicketError> {
-        let sale = self.agent_sale(agent, id)?;
+        let sale = self.agents.sale(agent, id)?;
         let describe = |id: &TicketId| {
             let sold = self.tickets.get(id)?;
             Some(AgentTicket {
                 sold: sold.clone(),
                 state: self.agent_ticket_state(sold),
-                refund_percent: self.quote(*id, now).unwrap_or(0),
+                refund_percent: self.refund_rules().quote(*id, now).unwrap_or(0),
                 refunded: sale.refunds.get(id).copied(),
             })
         };
@@ -258,7 +284,7 @@ impl Venue {
     fn agent_ticket_state(&self, sold: &SoldTicket) -> AgentTicketState {
         if sold.refunded_by.is_some() {
             AgentTicketState::Returned
-        } else if self.is_void(sold) {
+        } else if self.timetable.is_void(sold) {
             AgentTicketState::Cancelled
         } else if sold.bar == Some(BarReason::Blocked) {
             AgentTicketState::Blocked
@@ -280,7 +306,7 @@ impl Venue {
 
     fn try_agent_return(&mut self, request: &AgentReturn, now: VenueTime) -> Result<bool, TicketError> {
         let AgentReturn { claim, is_last_try, .. } = *request;
-        let mut sale = self.agent_sale(&request.agent, request.sale)?.clone();
+        let mut sale = self.agents.sale(&request.agent, request.sale)?.clone();
         ensure(!request.numbers.is_empty(), TicketError::SeatCount(TICKETS_MAX as u32))?;
         let tickets = sale.tickets.iter().filter_map(|id| self.tickets.get(id));
         let named: Vec<&SoldTicket> = tickets.filter(|sold| request.numbers.contains(&sold.number())).collect();
@@ -292,8 +318,8 @@ impl Venue {
         }
 
         // After a restore, a gate may have yet to say that it has admitted them.
-        self.require_reports()?;
-        let shares = self.refund_shares(&ids, now)?;
+        self.machines.require_reports()?;
+        let shares = self.refund_rules().refund_shares(&ids, now)?;
         let refunds = ids.iter().copied().collect();
         if !self.claim(AGENTS, ReceiptNeeds { claim, refunds, is_last_try, ..ReceiptNeeds::default() }, now)? {
             return Ok(false);
@@ -314,13 +340,13 @@ impl Venue {
         self.add_to_trail(VenueChange::Agent(change.clone()));
         match change {
             AgentChange::Token { agent, hash: Some(hash) } => {
-                self.agents.insert(agent, hash);
+                self.agents.tokens.insert(agent, hash);
             }
             AgentChange::Token { agent, hash: None } => {
-                self.agents.remove(&agent);
+                self.agents.tokens.remove(&agent);
             }
             AgentChange::Sale { id, sale } => {
-                self.agent_sales.insert(id, sale);
+                self.agents.sales.insert(id, sale);
             }
             AgentChange::SigningKey(key) => self.publish_own_key(key, now),
         }
@@ -329,9 +355,5 @@ impl Venue {
     /// No machine can tell a restored server which numbers it had given out.
     pub(super) fn jump_agent_numbers(&mut self, jump: u32) {
         *self.counters.numbers.entry(AGENTS).or_default() += u64::from(jump);
-    }
-
-    pub(super) fn forget_agent_sales(&mut self) {
-        self.agent_sales.retain(|_, sale| sale.tickets.iter().any(|id| self.tickets.contains_key(id)));
     }
 }

@@ -1,6 +1,7 @@
 //! What open receipts hold: seats that they may sell, and tickets that they may refund.
 
 use std::collections::BTreeMap;
+use std::ops::Deref;
 
 use chrono::TimeDelta;
 use domain::ids::TillId;
@@ -11,6 +12,7 @@ use super::{Venue, till_label};
 use crate::VenueTime;
 use crate::ids::{SessionId, TicketId};
 use crate::seats::{SeatHolder, SeatMap, SeatMark, SeatRef, SeatSlot, SeatState};
+use crate::tables::{NamedTable, RecordTable};
 use crate::ticket::{TICKETS_MAX, Ticket};
 use crate::ticket_error::{TicketError, ensure};
 use crate::wire::ReceiptNeeds;
@@ -26,21 +28,59 @@ pub(super) struct SeatClaim {
     is_restored: bool,
 }
 
+#[derive(Debug, Default)]
+pub(super) struct SeatClaims {
+    by_id: RecordTable<Uuid, SeatClaim>,
+}
+
+impl Deref for SeatClaims {
+    type Target = BTreeMap<Uuid, SeatClaim>;
+
+    fn deref(&self) -> &BTreeMap<Uuid, SeatClaim> {
+        &self.by_id
+    }
+}
+
+impl SeatClaims {
+    pub(super) fn tables(&mut self) -> Vec<NamedTable<'_>> {
+        vec![("claim", &mut self.by_id)]
+    }
+
+    pub(crate) fn state_of(&self, slot: &SeatSlot) -> SeatState {
+        match (slot.taker, &slot.mark) {
+            (Some(SeatHolder::Ticket(_)), _) => SeatState::Sold,
+            (Some(SeatHolder::Claim(id)), _) if self.by_id.get(&id).is_some_and(|claim| claim.declared.is_paying) => {
+                SeatState::Paying
+            }
+            (Some(SeatHolder::Claim(_)), _) => SeatState::Held,
+            (None, Some(SeatMark::Blocked)) => SeatState::Blocked,
+            (None, Some(SeatMark::Allotted(_))) => SeatState::Allotted,
+            (None, Some(SeatMark::Quota(_))) => SeatState::Quota,
+            (None, Some(SeatMark::Reserved(_))) => SeatState::Reserved,
+            (None, None) => SeatState::Free,
+        }
+    }
+
+    pub(super) fn ids(&self, is_chosen: impl Fn(&SeatClaim) -> bool) -> Vec<Uuid> {
+        self.by_id.iter().filter(|(_, claim)| is_chosen(claim)).map(|(id, _)| *id).collect()
+    }
+}
+
 impl Venue {
     /// Grants all of it or nothing. Returns `false` while a refund waits for a gate.
     pub fn claim(&mut self, till: TillId, declared: ReceiptNeeds, now: VenueTime) -> Result<bool, TicketError> {
         self.check_claim(till, &declared, now)?;
 
         let id = declared.claim;
-        let until_ms = (now + TimeDelta::minutes(self.setup.hold_minutes.into())).timestamp_millis();
+        let until_ms = (now + TimeDelta::minutes(self.timetable.setup().hold_minutes.into())).timestamp_millis();
         let replaced =
-            self.claims.insert(id, SeatClaim { till, declared: declared.clone(), until_ms, is_restored: false });
+            self.claims.by_id.insert(id, SeatClaim { till, declared: declared.clone(), until_ms, is_restored: false });
         let before = replaced.map(|claim| claim.declared).unwrap_or_default();
         self.release(till, &before, &declared, now);
 
         let this_claim = Some(SeatHolder::Claim(id));
         for seat in &declared.seats {
-            let slot = self.slot(*seat);
+            let slot = self.seats.slot(*seat);
             // The seat of an exchanged ticket stays sold, so that it is still the guest's if the exchange is cancelled.
             let is_exchanged = matches!(slot.taker, Some(SeatHolder::Ticket(_)));
             if !is_exchanged && (slot.taker != this_claim || before.is_paying != declared.is_paying) {
@@ -69,16 +109,16 @@ impl Venue {
         let exchanged = self.exchanged_seats(declared);
         for &seat in &declared.seats {
             let (session, _) = seat;
-            if self.slot(seat).taker == Some(SeatHolder::Claim(id)) || exchanged.contains(&seat) {
-                let is_cancelled = self.sessions.get(&session).is_none_or(|session| session.is_cancelled);
+            if self.seats.slot(seat).taker == Some(SeatHolder::Claim(id)) || exchanged.contains(&seat) {
+                let is_cancelled = self.timetable.sessions().get(&session).is_none_or(|session| session.is_cancelled);
                 ensure(!(declared.is_paying && is_cancelled), TicketError::NotOnSale)?;
                 if self.claims.get(&id).is_some_and(|known| known.is_restored) {
-                    self.require_reports()?;
+                    self.machines.require_reports()?;
                 }
                 continue;
             }
-            self.require_reports()?;
-            self.programme.on_sale(session, now)?;
+            self.machines.require_reports()?;
+            self.timetable.programme().on_sale(session, now)?;
             self.check_seat(seat, |SeatSlot { mark, taker }| match mark {
                 Some(SeatMark::Reserved(booking)) => taker.is_none() && declared.bookings.contains(&booking),
                 Some(_) => false,
@@ -93,10 +133,10 @@ impl Venue {
 
     fn check_conditions(&self, declared: &ReceiptNeeds, now: VenueTime) -> Result<(), TicketError> {
         let conditions = &declared.conditions;
-        conditions.sessions.iter().try_for_each(|printed| printed.check(&self.programme))?;
+        conditions.sessions.iter().try_for_each(|printed| printed.check(self.timetable.programme()))?;
         self.check_tariff_limits(&conditions.limited, declared)?;
         match &conditions.exchange {
-            Some(exchange) if declared.is_paying => self.check_exchange(exchange, now),
+            Some(exchange) if declared.is_paying => self.refund_rules().check_exchange(exchange, now),
             _ => Ok(()),
         }
     }
@@ -108,8 +148,8 @@ impl Venue {
             wanted.entry((ticket.grant.session, &ticket.tariff)).or_default().push(ticket.grant.seat);
         }
         for ((session, tariff), mut seats) in wanted {
-            let Some(limit) = self.setup.tariff_limit(tariff) else { continue };
-            let sold = self.slots(session).filter_map(|(_, slot)| match slot.taker? {
+            let Some(limit) = self.timetable.setup().tariff_limit(tariff) else { continue };
+            let sold = self.seats.of_session(session).filter_map(|(_, slot)| match slot.taker? {
                 SeatHolder::Ticket(id) if receipt.exchanged().all(|exchanged| exchanged != id) => {
                     self.tickets.get(&id).map(|sold| &sold.ticket)
                 }
@@ -129,8 +169,8 @@ impl Venue {
 
     fn exchanged_seats(&self, declared: &ReceiptNeeds) -> Vec<SeatRef> {
         let seat_of = |id| {
-            let seat = self.known_seat_of(&self.tickets.get(&id)?.ticket)?;
-            (self.slot(seat).taker == Some(SeatHolder::Ticket(id))).then_some(seat)
+            let seat = self.timetable.known_seat_of(&self.tickets.get(&id)?.ticket)?;
+            (self.seats.slot(seat).taker == Some(SeatHolder::Ticket(id))).then_some(seat)
         };
         declared.exchanged().filter_map(seat_of).collect()
     }
@@ -150,7 +190,7 @@ impl Venue {
     /// Frees what `before` holds and `after` does not.
     fn release(&mut self, till: TillId, before: &ReceiptNeeds, after: &ReceiptNeeds, now: VenueTime) {
         for seat in before.seats.difference(&after.seats) {
-            let slot = self.slot(*seat);
+            let slot = self.seats.slot(*seat);
             if slot.taker == Some(SeatHolder::Claim(before.claim)) {
                 self.put_slot(*seat, SeatSlot { taker: None, ..slot }, &till_label(till), now);
             }
@@ -162,7 +202,7 @@ impl Venue {
 
     /// Frees what it still holds. A receipt that is open at its till may claim again.
     pub(super) fn drop_claim(&mut self, id: Uuid, now: VenueTime) {
-        if let Some(SeatClaim { till, declared, .. }) = self.claims.remove(id) {
+        if let Some(SeatClaim { till, declared, .. }) = self.claims.by_id.remove(id) {
             self.release(till, &declared, &ReceiptNeeds::default(), now);
         }
     }
@@ -170,7 +210,7 @@ impl Venue {
     /// A receipt that is not in payment claims its seats again before it is paid.
     pub(super) fn restore_claims(&mut self, now: VenueTime) {
         for id in Vec::from_iter(self.claims.keys().copied()) {
-            match self.claims.get_mut(id) {
+            match self.claims.by_id.get_mut(id) {
                 Some(claim) if claim.declared.is_paying => claim.is_restored = true,
                 _ => self.drop_claim(id, now),
             }
@@ -179,8 +219,7 @@ impl Venue {
 
     /// The till has ended every payment that began before the restore, and it reports no cancellation again.
     pub(super) fn drop_restored_claims(&mut self, till: TillId, now: VenueTime) {
-        let restored = self.claims.iter().filter(|(_, claim)| claim.till == till && claim.is_restored);
-        for id in Vec::from_iter(restored.map(|(id, _)| *id)) {
+        for id in self.claims.ids(|claim| claim.till == till && claim.is_restored) {
             self.drop_claim(id, now);
         }
     }
@@ -191,7 +230,8 @@ impl Venue {
         let Some(sold) = sold.filter(|_| !self.ended.contains_key(&claim)) else { return };
         sold.refunding = Some(claim);
         let declared = ReceiptNeeds { claim, ..ReceiptNeeds::default() };
-        let restored = self.claims.or_insert(claim, || SeatClaim { till, declared, until_ms: 0, is_restored: true });
+        let restored =
+            self.claims.by_id.or_insert(claim, || SeatClaim { till, declared, until_ms: 0, is_restored: true });
         restored.declared.refunds.insert(ticket);
         restored.declared.is_paying = true;
         self.update_gates(ticket);
@@ -199,7 +239,7 @@ impl Venue {
 
     pub(super) fn reinstate_again(&mut self, claim: Uuid, ticket: TicketId, now: VenueTime) {
         self.reinstate(ticket, claim);
-        let Some(restored) = self.claims.get_mut(claim) else { return };
+        let Some(restored) = self.claims.by_id.get_mut(claim) else { return };
         restored.declared.refunds.remove(&ticket);
         if restored.declared.refunds.is_empty() {
             self.drop_claim(claim, now);
@@ -208,8 +248,7 @@ impl Venue {
 
     pub(super) fn expire_claims(&mut self, now: VenueTime) {
         let is_expired = |claim: &SeatClaim| !claim.declared.is_paying && claim.until_ms <= now.timestamp_millis();
-        let expired: Vec<Uuid> = self.claims.iter().filter(|(_, claim)| is_expired(claim)).map(|(id, _)| *id).collect();
-        for id in expired {
+        for id in self.claims.ids(is_expired) {
             self.drop_claim(id, now);
         }
     }

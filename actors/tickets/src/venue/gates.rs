@@ -3,13 +3,13 @@
 use chrono::TimeDelta;
 use uuid::Uuid;
 
+use super::Venue;
+use super::machines::VenueMachine;
 use super::recovery::VenueChange;
-use super::{Venue, VenueMachine};
 use crate::VenueTime;
 use crate::admission::{self, CodeReader, GateAction, GateLight, GateScan, GateVerdict, TicketUsage, UNKNOWN_DATE};
 use crate::code::TicketGrant;
 use crate::reports::TicketIncident;
-use crate::setup::Gate;
 
 /// An older scan stays, or a guest who has seen the show could be refunded.
 const UNDO_WINDOW: TimeDelta = TimeDelta::minutes(10);
@@ -29,21 +29,10 @@ impl Venue {
         change: impl FnOnce(&mut TicketUsage),
     ) {
         let version = self.next_version();
-        let usage = self.usages.or_insert(grant.id, || TicketUsage::new(grant));
-        let entries_before: Vec<GateScan> = usage.entries().cloned().collect();
-        change(usage);
-        if is_recalled && usage.recalled.is_none() {
-            usage.recalled = Some(version);
-        }
-
-        let before = std::mem::replace(&mut usage.version, version);
-        if let Some(home) = grant.home {
-            self.changes.remove(&(home, before));
-            self.changes.insert((home, version), grant.id);
-        }
+        let entries_before = self.usages.change(grant, version, is_recalled, change);
         self.log_admissions(&grant, &entries_before);
-        if let Some(sold) = self.ticket_of(&grant) {
-            self.touch_purchase(sold.issue.receipt);
+        if let Some(sold) = self.tickets.with_code(&grant) {
+            self.online.touch_purchase(sold.issue.receipt);
         }
     }
 
@@ -55,8 +44,8 @@ impl Venue {
         let undone = entries_before.iter().take(counted).filter(|entry| usage.undone.contains(&entry.nonce));
         let session = if grant.session == UNKNOWN_DATE { 0 } else { grant.session };
         for (entry, count) in new.chain(undone.map(|entry| (entry, -1))) {
-            if !grant.is_pass() || self.seat_of_entry(entry.nonce).is_none() {
-                let tariff = self.ticket_of(grant).map(|sold| sold.ticket.tariff.clone()).unwrap_or_default();
+            if !grant.is_pass() || self.visits.seat_of_entry(entry.nonce).is_none() {
+                let tariff = self.tickets.with_code(grant).map(|sold| sold.ticket.tariff.clone()).unwrap_or_default();
                 self.log.admission(grant.id, session, &tariff, count, entry.at);
             }
         }
@@ -65,14 +54,11 @@ impl Venue {
     /// Returns whether the ticket's home gate may still admit it, or may have without saying so yet.
     pub(super) fn is_at_home_gate(&self, grant: &TicketGrant) -> bool {
         let Some(home) = grant.home else { return false };
-        if let Some(recalled) = self.usages.get(&grant.id).and_then(|usage| usage.recalled)
-            && self.acknowledged.get(&home).is_some_and(|stored| *stored >= recalled)
-        {
-            // The gate has given the ticket up.
+        if self.usages.is_given_up(grant.id, home) {
             return false;
         }
         // A gate that was closed in the backup may have opened since.
-        self.is_awaited(home) || self.machines.get(&home).is_some_and(VenueMachine::is_open_gate)
+        self.machines.is_awaited(home) || self.machines.all().get(&home).is_some_and(VenueMachine::is_open_gate)
     }
 
     /// Asks the home gate to give the ticket up, and returns amber until it has.
@@ -80,33 +66,22 @@ impl Venue {
         if !self.is_at_home_gate(&grant) {
             return Ok(());
         }
-        if self.usage_of(grant).recalled.is_none() {
+        if self.usages.usage_of(grant).recalled.is_none() {
             self.change_usage(grant, true, |_| {});
         }
-        let home = grant.home.and_then(|till| self.setup.gate_at(till));
+        let home = grant.home.and_then(|till| self.timetable.setup().gate_at(till));
         Err(GateVerdict::HomeAway(home.map(|gate| gate.name.clone()).unwrap_or_default()))
     }
 
-    fn usage_of(&self, grant: TicketGrant) -> TicketUsage {
-        self.usages
-            .get(&grant.id)
-            .map_or_else(|| TicketUsage::new(grant), |usage| TicketUsage { grant, ..usage.clone() })
-    }
-
-    /// A gate that is not in the set-up admits to every hall.
-    fn gate_of(&self, scan: &GateScan) -> Gate {
-        self.setup.gates.iter().find(|gate| gate.name == scan.gate).cloned().unwrap_or_default()
-    }
-
     fn read_at_gate(&self, text: &str, now: VenueTime) -> Result<ShownTicket, GateVerdict> {
-        if let Some(sold) = self.numbered_ticket(text) {
+        if let Some(sold) = self.tickets.with_number(text) {
             // The stolen paper has the same number as the new one.
             if !sold.new_codes.is_empty() {
                 return Err(GateVerdict::NeedsCode);
             }
             return Ok(ShownTicket { grant: sold.grant(), doubt: Some(GateVerdict::Keyed) });
         }
-        let grant = admission::read(text, &self.programme, CodeReader::Server, now)?;
+        let grant = admission::read(text, self.timetable.programme(), CodeReader::Server, now)?;
         Ok(ShownTicket { grant, doubt: (grant.session == UNKNOWN_DATE).then_some(GateVerdict::UnknownDate) })
     }
 
@@ -134,20 +109,24 @@ impl Venue {
         scan: &GateScan,
         now: VenueTime,
     ) -> Result<GateVerdict, GateVerdict> {
-        let gate = self.gate_of(scan);
-        let usage = self.usage_of(grant);
-        admission::check(&usage, &self.programme, &gate, scan)?;
+        let gate = self.timetable.gate_of(scan);
+        let usage = self.usages.usage_of(grant);
+        admission::check(&usage, self.timetable.programme(), &gate, scan)?;
         let verdict = usage.allows(scan);
         // The home gate may have let the guest out since, but red is the safer answer.
         self.recall(grant)
             .map_err(|amber| if matches!(verdict, GateVerdict::Used(..)) { verdict.clone() } else { amber })?;
 
-        let stepped_out = self.exit_during_visit(&usage, scan, now);
+        let stepped_out = self.visit_rules().exit_during_visit(&usage, scan, now);
         if verdict.light() != GateLight::Green && stepped_out.is_none() {
             return Err(verdict);
         }
         let is_visit = grant.is_pass() && !scan.is_exit && stepped_out.is_none();
-        let new_visit = if is_visit && !usage.has(scan) { self.visit_at_gate(&grant, &gate, scan, now)? } else { None };
+        let new_visit = if is_visit && !usage.has(scan) {
+            self.visit_rules().visit_at_gate(&grant, &gate, scan, now)?
+        } else {
+            None
+        };
         if let Some(amber) = doubt.filter(|_| !scan.is_exit) {
             return Err(amber);
         }
@@ -163,19 +142,11 @@ impl Venue {
             self.add_to_trail(VenueChange::Scanned { grant, scan: scan.clone(), is_recalled: true });
             self.change_usage(grant, true, |usage| usage.add(scan.clone()));
         }
-        let visit = is_visit.then(|| self.describe_visit(self.seat_of_entry(scan.nonce)?)).flatten();
+        let visit = is_visit.then(|| self.timetable.describe_visit(self.visits.seat_of_entry(scan.nonce)?)).flatten();
         Ok(match (verdict, visit) {
             (GateVerdict::Admitted(visits_left), Some(visit)) => GateVerdict::Seated { seat: visit.place, visits_left },
             (verdict, _) => verdict,
         })
-    }
-
-    /// The holder of a pass who comes back to their seat uses no further visit.
-    fn exit_during_visit(&self, usage: &TicketUsage, scan: &GateScan, now: VenueTime) -> Option<Uuid> {
-        let is_new_entry = usage.grant.is_pass() && !scan.is_exit && !usage.has(scan);
-        let exit = usage.scans.last().filter(|last| last.is_exit && is_new_entry)?;
-        let (session, _) = self.seat_of_entry(usage.entries().next_back()?.nonce)?;
-        self.sessions.get(&session)?.is_coming(now).then_some(exit.nonce)
     }
 
     fn wave_through(&mut self, grant: TicketGrant, scan: GateScan, now: VenueTime) -> Result<GateVerdict, GateVerdict> {
@@ -191,8 +162,13 @@ impl Venue {
 
     /// Nobody is admitted until the home gates have given up all the tickets.
     fn admit_party(&mut self, grant: TicketGrant, scan: &GateScan, now: VenueTime) -> Result<GateVerdict, GateVerdict> {
-        admission::check(&self.usage_of(grant), &self.programme, &self.gate_of(scan), scan)?;
-        let party = self.ticket_of(&grant).filter(|_| !grant.is_pass()).ok_or(GateVerdict::NoParty)?.party();
+        admission::check(
+            &self.usages.usage_of(grant),
+            self.timetable.programme(),
+            &self.timetable.gate_of(scan),
+            scan,
+        )?;
+        let party = self.tickets.with_code(&grant).filter(|_| !grant.is_pass()).ok_or(GateVerdict::NoParty)?.party();
         let members =
             self.tickets.values().filter(|sold| sold.party() == party && sold.ticket.grant.session == grant.session);
         let members: Vec<TicketGrant> = members.map(|sold| sold.grant()).collect();
@@ -213,7 +189,7 @@ impl Venue {
         now: VenueTime,
     ) -> Result<GateVerdict, GateVerdict> {
         self.recall(grant)?;
-        let usage = self.usage_of(grant);
+        let usage = self.usages.usage_of(grant);
         if usage.has(undoing) {
             return Ok(GateVerdict::Undone);
         }
@@ -221,7 +197,7 @@ impl Venue {
         let last = usage.scans.last().filter(is_own).ok_or(GateVerdict::NothingToUndo)?;
         self.strike_scans(grant, vec![last.nonce, undoing.nonce]);
         self.undo_visit(last.nonce, now);
-        let ticket_name = self.ticket_of(&grant).map(|sold| sold.ticket.logged_name()).unwrap_or_default();
+        let ticket_name = self.tickets.with_code(&grant).map(|sold| sold.ticket.logged_name()).unwrap_or_default();
         self.log.incident(now, TicketIncident::ScanUndone, &undoing.gate, ticket_name);
         Ok(GateVerdict::Undone)
     }
@@ -239,7 +215,7 @@ impl Venue {
         }
 
         // A refund that is only under way will now be refused.
-        let sold = self.ticket_of(&grant);
+        let sold = self.tickets.with_code(&grant);
         let excused = sold.filter(|sold| sold.excused_by.is_some() && !scan.is_exit).map(|sold| sold.ticket.grant.id);
         let incident = if scan.is_exit {
             None
@@ -263,7 +239,8 @@ impl Venue {
         // The guest is inside, whether or not there is a seat.
         if grant.is_pass()
             && !scan.is_exit
-            && let Ok(Some((seat, visit))) = self.visit_at_gate(&grant, &self.gate_of(&scan), &scan, now)
+            && let Ok(Some((seat, visit))) =
+                self.visit_rules().visit_at_gate(&grant, &self.timetable.gate_of(&scan), &scan, now)
         {
             self.put_visit(seat, Some(visit), now);
         }

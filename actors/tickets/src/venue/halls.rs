@@ -1,15 +1,14 @@
 //! Adds and removes halls, and gives them new plans.
 
-mod names;
-
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
 use domain::require;
 use domain::validation::ValidationError;
 
+use super::Venue;
 use super::recovery::VenueChange;
-use super::{Hall, Venue};
+use super::timetable::Hall;
 use crate::VenueTime;
 use crate::plan::{HallDesign, HallId, SeatAddress, SeatNo, SeatingPlan};
 use crate::seats::{SeatMark, SeatSlot};
@@ -69,42 +68,41 @@ impl Venue {
         now: VenueTime,
     ) -> Result<HallId, ValidationError> {
         check_name(&design.name)?;
-        let id = id.filter(|id| self.halls.contains_key(id)).unwrap_or(self.halls.len() as HallId + 1);
+        let id = id
+            .filter(|id| self.timetable.halls().contains_key(id))
+            .unwrap_or(self.timetable.halls().len() as HallId + 1);
         require!(id <= HALL_ID_MAX, "", "bad-many-rows", max = HALL_ID_MAX);
-        require!(self.other_halls(id).count() < HALLS_MAX, "", "bad-many-rows", max = HALLS_MAX);
-        let is_name_free = self.other_halls(id).all(|other| other.design.name != design.name);
+        require!(self.timetable.other_halls(id).count() < HALLS_MAX, "", "bad-many-rows", max = HALLS_MAX);
+        let is_name_free = self.timetable.other_halls(id).all(|other| other.design.name != design.name);
         require!(is_name_free, "", "bad-twice", name = design.name);
 
-        let before = self.halls.get(&id).cloned().unwrap_or_default();
+        let before = self.timetable.halls().get(&id).cloned().unwrap_or_default();
         require!(!before.design.is_removed || design.is_removed, "", "bad-hall-changed");
         let plan = before.plan.redesigned(&design)?;
         let hall = Hall { design, version: crate::digest(&plan), plan: Arc::new(plan) };
         let setup = if hall.design.is_removed {
             self.check_hall_unused(id, now)?;
-            self.setup_without_hall(id, &before, now)?
+            self.timetable.setup_without_hall(id, &before, now)?
         } else {
-            self.setup_with_new_names(id, &before, &hall, now)?
+            self.timetable.setup_with_new_names(id, &before, &hall, now)?
         };
         if !self.is_redoing && !hall.design.is_removed {
-            self.setup.check_office_parts(&setup)?;
+            self.timetable.setup().check_office_parts(&setup)?;
         }
         self.release_dropped_seats(id, &before.plan, &hall.plan, now)?;
         let has_seat = |seat| !hall.design.is_removed && hall.plan.seat(seat).is_some();
-        self.seat_rules.retain(|(of_hall, seat), _| of_hall != id || has_seat(seat));
+        self.seat_rules.keep_seats(id, has_seat);
 
         self.add_to_trail(VenueChange::Hall { id, design: Box::new(hall.design.clone()) });
-        *self.setup = Arc::new(setup);
-        self.halls.insert(id, Arc::new(hall));
+        self.timetable.put_setup(Arc::new(setup));
+        self.timetable.put_hall(id, hall);
         self.publish(now);
         Ok(id)
     }
 
-    fn other_halls(&self, id: HallId) -> impl Iterator<Item = &Hall> {
-        self.halls.iter().filter(move |(other, hall)| **other != id && !hall.design.is_removed).map(|(_, hall)| &**hall)
-    }
-
     fn check_hall_unused(&self, hall: HallId, now: VenueTime) -> Result<(), ValidationError> {
-        let sessions = self.sessions.values().filter(|session| session.hall == hall && session.is_coming(now)).count();
+        let sessions =
+            self.timetable.sessions().values().filter(|session| session.hall == hall && session.is_coming(now)).count();
         require!(sessions == 0, "", "bad-hall-has-sessions", count = sessions);
 
         let kept = self.tickets.values().filter(|sold| sold.refunded_by.is_none());
@@ -124,8 +122,9 @@ impl Venue {
     ) -> Result<(), ValidationError> {
         let mut blocked = Vec::new();
         let mut needed = BTreeSet::new();
-        let sessions = self.sessions.iter().filter(|(_, session)| session.hall == hall && session.is_coming(now));
-        for (&(session, seat), slot) in sessions.flat_map(|(id, _)| self.slots(*id)) {
+        let sessions =
+            self.timetable.sessions().iter().filter(|(_, session)| session.hall == hall && session.is_coming(now));
+        for (&(session, seat), slot) in sessions.flat_map(|(id, _)| self.seats.of_session(*id)) {
             if slot.mark != Some(SeatMark::Blocked) || slot.taker.is_some() {
                 needed.insert(seat);
             } else if new_plan.seat(seat).is_none() {

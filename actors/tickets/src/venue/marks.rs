@@ -4,8 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use domain::ids::TillId;
 
+use super::machines::VenueMachine;
 use super::recovery::VenueChange;
-use super::{Venue, VenueMachine, till_label};
+use super::{Venue, till_label};
 use crate::VenueTime;
 use crate::ids::SessionId;
 use crate::plan::{SEATS_MAX, SeatNo};
@@ -26,10 +27,6 @@ pub struct Holdings {
 }
 
 impl Venue {
-    pub(super) fn allotted(&self, till: TillId) -> impl Iterator<Item = SeatRef> {
-        self.seats.iter().filter(move |(_, slot)| slot.mark == Some(SeatMark::Allotted(till))).map(|(seat, _)| *seat)
-    }
-
     /// All of the seats must be free. Reserving is [`Venue::book`].
     pub fn mark(
         &mut self,
@@ -39,7 +36,7 @@ impl Venue {
         by: &str,
         now: VenueTime,
     ) -> Result<(), TicketError> {
-        let (planned, _) = self.session(session)?;
+        let (planned, _) = self.timetable.session(session)?;
         ensure(planned.is_coming(now), TicketError::NotOnSale)?;
         for seat in seats {
             self.check_seat((session, *seat), |slot| slot == SeatSlot::default())?;
@@ -47,11 +44,14 @@ impl Venue {
 
         if let SeatMark::Allotted(till) = mark {
             if !self.is_redoing {
-                self.require_reports()?;
+                self.machines.require_reports()?;
             }
-            ensure(self.allotted(*till).count() + seats.len() <= SEATS_MAX, TicketError::SeatCount(SEATS_MAX as u32))?;
+            ensure(
+                self.seats.allotted(*till).count() + seats.len() <= SEATS_MAX,
+                TicketError::SeatCount(SEATS_MAX as u32),
+            )?;
             let version = self.next_version();
-            self.machine_mut(*till).allotment = version;
+            self.machines.get_or_add(*till).allotment = version;
         }
 
         for seat in seats {
@@ -69,10 +69,10 @@ impl Venue {
             if self.visits.get(&seat).is_some_and(|visit| visit.entry.is_none()) {
                 self.put_visit(seat, None, now);
             }
-            let slot = self.slot(seat);
+            let slot = self.seats.slot(seat);
             match &slot.mark {
                 Some(SeatMark::Allotted(till)) => {
-                    let machine = self.machine_mut(*till);
+                    let machine = self.machines.get_or_add(*till);
                     machine.recalled.entry(seat).or_insert(version);
                     machine.allotment = version;
                 }
@@ -88,7 +88,7 @@ impl Venue {
     /// A restore may have lost the allotment from which an open receipt has its seats. They stay the till's until that
     /// receipt ends.
     pub(super) fn allot_busy_seats(&mut self, till: TillId, busy: &BTreeSet<SeatRef>, now: VenueTime) {
-        if !self.is_awaited(till) {
+        if !self.machines.is_awaited(till) {
             return;
         }
         let own = Some(SeatMark::Allotted(till));
@@ -97,14 +97,14 @@ impl Venue {
             if self.check_seat(seat, is_lost).is_err() {
                 continue;
             }
-            let replaced = self.slot(seat).mark;
+            let replaced = self.seats.slot(seat).mark;
             self.put_slot(seat, SeatSlot { mark: own.clone(), taker: None }, &till_label(till), now);
             let version = self.next_version();
-            let machine = self.machine_mut(till);
+            let machine = self.machines.get_or_add(till);
             machine.recalled.insert(seat, version);
             machine.allotment = version;
             match replaced {
-                Some(SeatMark::Allotted(other)) => self.machine_mut(other).allotment = version,
+                Some(SeatMark::Allotted(other)) => self.machines.get_or_add(other).allotment = version,
                 Some(mark) => self.prune_booking(&mark, now),
                 None => {}
             }
@@ -113,11 +113,11 @@ impl Venue {
 
     /// The till has stored the allotment `version`, and has reported all its sales.
     pub(super) fn take_back(&mut self, till: TillId, version: u64, busy: &BTreeSet<SeatRef>, now: VenueTime) {
-        let recalled = self.machines.get(&till).into_iter().flat_map(|machine| &machine.recalled);
+        let recalled = self.machines.all().get(&till).into_iter().flat_map(|machine| &machine.recalled);
         let returned = recalled.filter(|(seat, since)| **since <= version && !busy.contains(seat));
         for seat in Vec::from_iter(returned.map(|(seat, _)| *seat)) {
-            self.machine_mut(till).recalled.remove(&seat);
-            if self.slot(seat).mark == Some(SeatMark::Allotted(till)) {
+            self.machines.get_or_add(till).recalled.remove(&seat);
+            if self.seats.slot(seat).mark == Some(SeatMark::Allotted(till)) {
                 self.put_slot(seat, self.vacated_slot(seat), &till_label(till), now);
             }
         }
@@ -125,11 +125,11 @@ impl Venue {
 
     pub fn holdings(&self) -> BTreeMap<TillId, Holdings> {
         let mut by_till = BTreeMap::new();
-        for (till, machine) in self.machines.iter() {
+        for (till, machine) in self.machines.all().iter() {
             let paying = self.claims.values().filter(|claim| claim.till == *till && claim.declared.is_paying);
             let holdings = Holdings {
-                allotted: self.allotted(*till).count(),
-                recalled: self.allotted(*till).filter(|seat| machine.recalled.contains_key(seat)).count(),
+                allotted: self.seats.allotted(*till).count(),
+                recalled: self.seats.allotted(*till).filter(|seat| machine.recalled.contains_key(seat)).count(),
                 paying: paying.map(|claim| claim.declared.seats.len()).sum(),
                 is_open_gate: machine.is_open_gate(),
                 write_off: machine.write_off.clone(),
@@ -141,32 +141,31 @@ impl Venue {
 
     /// The first of two people asks to take from a lost till all that it holds. `None` withdraws the request.
     pub fn ask_write_off(&mut self, till: TillId, by: Option<String>) {
-        if let Some(machine) = self.machines.get_mut(till) {
-            machine.write_off = by;
+        if self.machines.all().contains_key(&till) {
+            self.machines.get_or_add(till).write_off = by;
         }
     }
 
     /// The second person confirms. Whatever that till has sold and not reported may now be sold again.
     pub fn write_off(&mut self, till: TillId, by: &str, now: VenueTime) -> Result<(), TicketError> {
-        let both_names = match self.machines.get(&till).and_then(|machine| machine.write_off.as_deref()) {
+        let both_names = match self.machines.all().get(&till).and_then(|machine| machine.write_off.as_deref()) {
             Some(requested_by) if requested_by != by => format!("{requested_by}, {by}"),
             _ => return Err(TicketError::NeedsOther),
         };
 
-        let seats: Vec<SeatRef> = self.allotted(till).collect();
+        let seats: Vec<SeatRef> = self.seats.allotted(till).collect();
         let mut freed = seats.len();
         for seat in seats {
             self.put_slot(seat, SeatSlot::default(), &both_names, now);
         }
-        let claims: Vec<_> = self.claims.iter().filter(|(_, claim)| claim.till == till).map(|(id, _)| *id).collect();
-        for id in claims {
+        for id in self.claims.ids(|claim| claim.till == till) {
             freed += self.claims[&id].declared.seats.len();
             self.drop_claim(id, now);
         }
 
-        self.release_receipt_jobs(till);
+        self.receipts.release_jobs(till);
         let allotment = self.next_version();
-        let machine = self.machine_mut(till);
+        let machine = self.machines.get_or_add(till);
         *machine = VenueMachine {
             keys: machine.keys.clone(),
             allotment,

@@ -13,21 +13,25 @@ use program::size_limit::fitting;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
+use self::holds::OnlineHold;
+use self::mirroring::MirrorProgress;
 use super::Venue;
+use super::receipts::ReceiptBacklog;
+use super::sold::SoldTickets;
 use crate::VenueTime;
+use crate::ids::SessionId;
 use crate::shop::SHOP;
 use crate::shop::mirror::MirrorPart;
-use crate::shop::purchase::{Purchase, PurchaseStatus};
+use crate::shop::purchase::{Purchase, PurchaseStatus, PurchasedTicket};
 use crate::shop::wire::{CopyCursor, ShopAllotment, ShopRequests, VenueAnswer, VenueShopReport, VenueVerdict};
+use crate::tables::{NamedTable, RecordTable, SingleRecord};
 use crate::ticket_error::TicketError;
-pub(super) use holds::OnlineHold;
-use mirroring::MirrorProgress;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub(super) struct ShopRecord {
+struct ShopRecord {
     /// This till makes the receipts of online sales.
-    pub(super) till: Option<TillId>,
+    till: Option<TillId>,
     /// It is 0 until the first report, and again after a restore.
     generation: u64,
 }
@@ -47,7 +51,7 @@ struct ShopEpoch {
 }
 
 #[derive(Debug, Default)]
-pub(super) struct ShopLine {
+struct ShopLine {
     sequence: u64,
     epoch: Option<ShopEpoch>,
     /// This has the id of each purchase by its receipt, which its tickets name.
@@ -61,31 +65,72 @@ pub(super) struct ShopLine {
 /// One report lists at most this many holds.
 const HOLDS_AT_ONCE_MAX: usize = 500;
 
+#[derive(Debug, Default)]
+pub(super) struct OnlineSales {
+    record: SingleRecord<ShopRecord>,
+    holds: RecordTable<Uuid, OnlineHold>,
+    /// These are copies of what the online shop has issued.
+    purchases: RecordTable<Uuid, Purchase>,
+    line: ShopLine,
+}
+
+impl OnlineSales {
+    pub(super) fn tables(&mut self) -> Vec<NamedTable<'_>> {
+        vec![("online", &mut self.record), ("online_hold", &mut self.holds), ("purchase", &mut self.purchases)]
+    }
+
+    pub(super) fn receipt_till(&self) -> Option<TillId> {
+        self.record.till
+    }
+
+    pub(crate) fn touch_map(&mut self, session: SessionId) {
+        if let Some(epoch) = &mut self.line.epoch {
+            epoch.mirror.touched.insert(session);
+        }
+    }
+
+    /// A ticket of this receipt has changed.
+    pub(crate) fn touch_purchase(&mut self, receipt: ReceiptId) {
+        self.line.suspects.extend(self.line.purchase_ids.get(&receipt));
+    }
+
+    /// Forgets the purchases whose tickets the venue no longer keeps.
+    pub(crate) fn index_purchases(&mut self, tickets: &SoldTickets) {
+        let is_kept = |bought: &PurchasedTicket| tickets.contains_key(&bought.ticket.grant.id);
+        self.purchases.retain(|_, purchase| purchase.tickets.iter().any(is_kept));
+        self.line.purchase_ids = self.purchases.values().map(|purchase| (purchase.receipt, purchase.id)).collect();
+    }
+}
+
 impl Venue {
+    pub fn receipt_backlog(&self, now: VenueTime) -> ReceiptBacklog {
+        self.receipts.backlog(self.online.receipt_till(), now)
+    }
+
     /// The shop asks again for each hold that is paid, and sends all its sales once more.
     pub(super) fn restore_online(&mut self, now: VenueTime) {
-        self.online.generation = 0;
-        self.shop_line.epoch = None;
-        for id in Vec::from_iter(self.online_holds.keys().copied()) {
+        self.online.record.generation = 0;
+        self.online.line.epoch = None;
+        for id in Vec::from_iter(self.online.holds.keys().copied()) {
             self.release_online(id, now);
         }
     }
 
     pub fn shop_report(&mut self, now: VenueTime) -> VenueShopReport {
-        if self.online.generation == 0 {
-            self.online.generation = rand::random();
+        if self.online.record.generation == 0 {
+            self.online.record.generation = rand::random();
         }
-        self.shop_line.sequence += 1;
+        self.online.line.sequence += 1;
         let mut report = VenueShopReport {
-            generation: self.online.generation,
-            sequence: self.shop_line.sequence,
-            run: self.run,
+            generation: self.online.record.generation,
+            sequence: self.online.line.sequence,
+            run: self.machines.run(),
             backlog: self.receipt_backlog(now),
             ..VenueShopReport::default()
         };
-        if let Some(mut epoch) = self.shop_line.epoch.take() {
+        if let Some(mut epoch) = self.online.line.epoch.take() {
             self.fill_report(&mut report, &mut epoch);
-            self.shop_line.epoch = Some(epoch);
+            self.online.line.epoch = Some(epoch);
         }
         report
     }
@@ -93,7 +138,8 @@ impl Venue {
     fn fill_report(&mut self, report: &mut VenueShopReport, epoch: &mut ShopEpoch) {
         report.epoch = epoch.number;
         if let Some(CopyCursor { after }) = epoch.wants_copies {
-            let copies = self.purchases.range((after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded));
+            let copies =
+                self.online.purchases.range((after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded));
             report.copies = Some(fitting(copies.map(|(_, copy)| copy.clone())));
             return;
         }
@@ -110,46 +156,47 @@ impl Venue {
         report.answers = fitting(epoch.answers.iter().cloned());
 
         // After a restore, neither seats nor tickets are known for sure until all machines have reported.
-        if self.outstanding().is_empty() {
+        if self.machines.outstanding().is_empty() {
             report.standings = self.changed_standings();
             // The seats of an allotment are numbered by the halls that the shop's programme must have by then.
-            let machine = self.machines.get(&SHOP).filter(|_| epoch.mirror.has_programme(&self.programme));
+            let machine =
+                self.machines.all().get(&SHOP).filter(|_| epoch.mirror.has_programme(self.timetable.programme()));
             report.allotment = machine.filter(|machine| epoch.allotment != Some(machine.allotment)).map(|machine| {
-                ShopAllotment { version: machine.allotment, seats: self.current_allotment(SHOP, machine) }
+                ShopAllotment { version: machine.allotment, seats: self.seats.current_allotment(SHOP, machine) }
             });
         }
     }
 
     /// Takes the answer to the last report.
     pub fn take_shop_requests(&mut self, requests: ShopRequests, now: VenueTime) {
-        if requests.generation != self.online.generation {
+        if requests.generation != self.online.record.generation {
             return;
         }
-        let mut epoch = match self.shop_line.epoch.take().filter(|known| known.number == requests.epoch) {
+        let mut epoch = match self.online.line.epoch.take().filter(|known| known.number == requests.epoch) {
             Some(mut known) if known.wants_copies.is_none() => {
                 known.unchecked_holds.drain(..known.unchecked_holds.len().min(HOLDS_AT_ONCE_MAX));
                 known
             }
-            _ => ShopEpoch { unchecked_holds: self.online_holds.keys().copied().collect(), ..ShopEpoch::default() },
+            _ => ShopEpoch { unchecked_holds: self.online.holds.keys().copied().collect(), ..ShopEpoch::default() },
         };
         epoch.number = requests.epoch;
         epoch.wants_copies = requests.wants_copies;
         epoch.allotment = Some(requests.allotment);
         epoch.parts.clear();
-        self.shop_line.epoch = Some(epoch);
+        self.online.line.epoch = Some(epoch);
         if requests.wants_copies.is_some() {
             return;
         }
 
         self.recognise(SHOP, requests.key, now);
-        if self.online.till != requests.till {
-            self.online.till = requests.till;
+        if self.online.record.till != requests.till {
+            self.online.record.till = requests.till;
         }
         for id in requests.released {
             self.release_online(id, now);
         }
         let answers = requests.purchases.into_iter().filter_map(|purchase| self.answer_shop(purchase, now)).collect();
-        if let Some(epoch) = &mut self.shop_line.epoch {
+        if let Some(epoch) = &mut self.online.line.epoch {
             epoch.answers = answers;
         }
         self.allot_busy_seats(SHOP, &requests.busy, now);

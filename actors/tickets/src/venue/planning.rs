@@ -1,25 +1,19 @@
 //! The schedule. Each change takes any number of sessions, and is made for all of them or for none.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use chrono::{Datelike, NaiveDateTime, TimeDelta};
+use chrono::{NaiveDateTime, TimeDelta};
+use domain::require;
 use domain::validation::ValidationError;
-use domain::{require, validation_error};
 use runtime::clock::Clock;
 
 use super::Venue;
 use super::recovery::VenueChange;
+use super::timetable::{PROGRAMME_BYTES_MAX, start_text};
 use crate::VenueTime;
 use crate::ids::SessionId;
 use crate::plan::HallId;
-use crate::programme::{Programme, Session};
-use crate::setup::{Show, VenueSetup, check_name};
-use crate::wording::minute_text;
-
-/// The programme travels to the tills in one answer. That is about 6,000 coming sessions.
-const PROGRAMME_BYTES_MAX: usize = 900 * 1024;
-/// A later session is a mistyped year.
-const YEARS_AHEAD_MAX: i32 = 5;
+use crate::programme::Session;
 
 /// Sessions of one show in one hall.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -73,33 +67,6 @@ impl SessionEdit {
     }
 }
 
-pub(super) fn check_size(programme: &Programme) -> Result<(), ValidationError> {
-    require!(messages::codec::to_body(programme).len() <= PROGRAMME_BYTES_MAX, "", "bad-programme-full");
-    Ok(())
-}
-
-/// The first wall time that is not before `end`. Tickets carry wall times, and one that the autumn change repeats means
-/// its first pass, so a session that ends in the second pass lasts until the repeated hour is over.
-fn wall_time_after(end: VenueTime, clock: &Clock) -> NaiveDateTime {
-    const MINUTES_REPEATED_MAX: i64 = 120;
-    let wall = clock.local(end.timestamp_millis()).naive_local();
-    let mut later = (0..=MINUTES_REPEATED_MAX).map(|minutes| wall + TimeDelta::minutes(minutes));
-    later.find(|later| clock.instant_from(*later).timestamp_millis() >= end.timestamp_millis()).unwrap_or(wall)
-}
-
-/// Computes the end and the last entry from the start.
-pub(super) fn set_times(session: &mut Session, show: &Show, clock: &Clock) -> Result<(), ValidationError> {
-    let beginning = clock.instant_of(session.starts).map_err(|skipped| skipped.for_field(""))?;
-    let after = |minutes: u32| wall_time_after(beginning + TimeDelta::minutes(minutes.into()), clock);
-    session.last_entry = show.details.entry_minutes.map(after);
-    session.ends = after(show.minutes);
-    Ok(())
-}
-
-pub(super) fn start_text(session: &Session) -> String {
-    minute_text(session.starts)
-}
-
 impl Venue {
     /// Adds sessions that are on sale at once. `clock` knows when the clocks change.
     pub fn plan(
@@ -121,7 +88,8 @@ impl Venue {
     ) -> Result<Vec<SessionId>, ValidationError> {
         require!(starts.len() * 100 <= PROGRAMME_BYTES_MAX, "", "bad-programme-full");
         let model = options.applied_to(&Session { show, hall, scale, series, ..Session::default() });
-        let sessions = starts.into_iter().map(|starts| self.completed(Session { starts, ..model.clone() }, now, clock));
+        let sessions =
+            starts.into_iter().map(|starts| self.timetable.completed(Session { starts, ..model.clone() }, now, clock));
         let mut sessions = sessions.collect::<Result<Vec<_>, _>>()?;
         if sessions.iter().any(|session| session.is_coming(now)) {
             sessions.retain(|session| session.is_coming(now) || session.starts.date() != now.date_naive());
@@ -138,13 +106,13 @@ impl Venue {
         clock: &Clock,
     ) -> Result<Vec<SessionId>, ValidationError> {
         let mut copies = Vec::new();
-        for original in self.chosen_sessions(ids)?.values() {
+        for original in self.timetable.chosen_sessions(ids)?.values() {
             let mut copy =
                 Session { is_cancelled: false, latest_end: None, pretix_date: None, ..edit.applied_to(original) };
             if edit.sales_from.is_none() {
                 copy.sales_from = original.sales_from.map(|from| from + (copy.starts - original.starts));
             }
-            copies.push(self.completed(copy, now, clock)?);
+            copies.push(self.timetable.completed(copy, now, clock)?);
         }
         self.add_sessions(copies, now)
     }
@@ -157,20 +125,21 @@ impl Venue {
         now: VenueTime,
         clock: &Clock,
     ) -> Result<(), ValidationError> {
-        let mut sessions = self.chosen_sessions(ids)?;
+        let mut sessions = self.timetable.chosen_sessions(ids)?;
         for (id, session) in &mut sessions {
             require!(session.is_coming(now), "", "bad-session-over", name = start_text(session));
-            let edited = self.completed(edit.applied_to(session), now, clock)?;
+            let edited = self.timetable.completed(edit.applied_to(session), now, clock)?;
             if edited.hall != session.hall {
                 self.check_hall_change(*id, edited.hall)?;
             }
             if let Some(date) = edited.pretix_date {
-                let mut others = self.sessions.iter().filter(|(other, session)| *other != id && !session.is_cancelled);
+                let mut others =
+                    self.timetable.sessions().iter().filter(|(other, session)| *other != id && !session.is_cancelled);
                 require!(others.all(|(_, other)| other.pretix_date != Some(date)), "", "bad-twice", name = date);
             }
             *session = edited;
         }
-        self.check_schedule(&sessions, now)?;
+        self.timetable.check_schedule(&sessions, now)?;
         self.put_sessions(sessions, now);
         Ok(())
     }
@@ -182,10 +151,10 @@ impl Venue {
         by: &str,
         now: VenueTime,
     ) -> Result<(), ValidationError> {
-        let mut sessions = self.chosen_sessions(ids)?;
+        let mut sessions = self.timetable.chosen_sessions(ids)?;
         for (id, session) in &mut sessions {
             session.is_cancelled = true;
-            for booking in self.bookings_of(*id) {
+            for booking in self.bookings.of_session(*id) {
                 self.cancel_booking(booking.id, by, now).ok();
             }
         }
@@ -196,100 +165,31 @@ impl Venue {
     /// Only a session that has never had a ticket can go without a trace.
     pub fn remove_sessions(&mut self, ids: &BTreeSet<SessionId>, now: VenueTime) -> Result<(), ValidationError> {
         let with_tickets: BTreeSet<SessionId> = self.tickets.values().map(|sold| sold.ticket.grant.session).collect();
-        for (id, session) in self.chosen_sessions(ids)? {
+        for (id, session) in self.timetable.chosen_sessions(ids)? {
             require!(!with_tickets.contains(&id), "", "bad-session-sold", name = start_text(&session));
             if !self.is_redoing {
                 self.require_no_till_holds(id)?;
-                require!(self.guest_count(id) == 0, "", "bad-session-sold", name = start_text(&session));
+                require!(self.seats.guest_count(id) == 0, "", "bad-session-sold", name = start_text(&session));
             }
         }
         for id in ids {
             self.add_to_trail(VenueChange::SessionRemoved(*id));
             self.log.session_removed(*id);
             self.forget_session(*id);
-            self.taken.remove(id);
+            self.seats.take_session(*id);
         }
-        self.seats.retain(|(session, _), _| !ids.contains(&session));
         self.publish(now);
         Ok(())
-    }
-
-    fn chosen_sessions(&self, ids: &BTreeSet<SessionId>) -> Result<BTreeMap<SessionId, Session>, ValidationError> {
-        require!(!ids.is_empty(), "", "bad-none-chosen");
-        let sessions = ids.iter().map(|id| Some((*id, self.sessions.get(id)?.clone())));
-        sessions.collect::<Option<_>>().ok_or_else(|| validation_error!("", "bad-session-gone"))
-    }
-
-    /// Checks what the session refers to, and gives it its times.
-    fn completed(&self, mut session: Session, now: VenueTime, clock: &Clock) -> Result<Session, ValidationError> {
-        let show =
-            self.setup.show(&session.show).ok_or_else(|| validation_error!("", "bad-unknown", name = session.show))?;
-        require!(self.programme.halls.contains_key(&session.hall), "", "bad-unknown", name = session.hall);
-        require!(self.setup.has_scale(&session.scale), "", "bad-unknown", name = session.scale);
-        if !session.series.is_empty() {
-            check_name(&session.series)?;
-        }
-        let day = session.starts.date();
-        require!(day.year() <= now.year() + YEARS_AHEAD_MAX, "", "bad-far-ahead", name = day);
-        require!(day.year() >= now.year() - 1, "", "bad-past", name = start_text(&session));
-        set_times(&mut session, show, clock)?;
-        Ok(session)
     }
 
     fn add_sessions(&mut self, sessions: Vec<Session>, now: VenueTime) -> Result<Vec<SessionId>, ValidationError> {
         require!(!sessions.is_empty(), "", "bad-no-sessions");
         let ids = self.counters.session + 1..=self.counters.session + sessions.len() as SessionId;
         let sessions = ids.clone().zip(sessions).collect();
-        self.check_schedule(&sessions, now)?;
+        self.timetable.check_schedule(&sessions, now)?;
         self.counters.session = *ids.end();
         self.put_sessions(sessions, now);
         self.seat_sold_tickets(ids.clone(), now);
         Ok(ids.collect())
     }
-
-    fn check_schedule(&self, edited: &BTreeMap<SessionId, Session>, now: VenueTime) -> Result<(), ValidationError> {
-        for session in edited.values() {
-            require!(session.is_coming(now), "", "bad-past", name = start_text(session));
-            let opens_in_time = session.sales_from.is_none_or(|from| from < session.ends);
-            require!(opens_in_time, "", "bad-sales-late", name = start_text(session));
-        }
-        let mut programme = Programme::clone(&self.programme);
-        programme.sessions.extend(edited.clone());
-        check_size(&programme)?;
-        self.check_overlaps(edited, &self.setup)
-    }
-
-    /// In a hall without seats, the sessions of one show are time slots, each with its own places.
-    pub(super) fn are_slots(&self, one: &Session, other: &Session) -> bool {
-        let has_no_seats = self.halls.get(&one.hall).is_some_and(|hall| hall.plan.runs.is_empty());
-        has_no_seats && one.show == other.show && one.starts != other.starts
-    }
-
-    /// A clash that the edit has not caused, such as with a break that was made longer since, is left alone.
-    pub(super) fn check_overlaps(
-        &self,
-        edited: &BTreeMap<SessionId, Session>,
-        setup: &VenueSetup,
-    ) -> Result<(), ValidationError> {
-        let others = self.programme.sessions.iter().filter(|(id, _)| !edited.contains_key(id));
-        let mut all: Vec<_> = others.chain(edited).filter(|(_, session)| !session.is_cancelled).collect();
-        all.sort_by_key(|(_, session)| (session.hall, session.starts));
-        let is_moved = |id, session| self.sessions.get(id).is_none_or(|before| is_moved(before, session));
-
-        for (index, (id, session)) in all.iter().enumerate() {
-            let pause = setup.show(&session.show).map_or(0, |show| show.details.break_minutes);
-            let free_from = session.ends + TimeDelta::minutes(pause.into());
-            let too_soon =
-                all[index + 1..].iter().take_while(|(_, next)| next.occupies(session.hall, session.starts, free_from));
-            for (next_id, next) in too_soon.filter(|(_, next)| !self.are_slots(session, next)) {
-                require!(!is_moved(*next_id, next), "", "bad-overlap", name = start_text(next), given = session.show);
-                require!(!is_moved(*id, session), "", "bad-overlap", name = start_text(next), given = next.show);
-            }
-        }
-        Ok(())
-    }
-}
-
-pub(super) fn is_moved(before: &Session, after: &Session) -> bool {
-    before.hall != after.hall || before.starts != after.starts || before.ends != after.ends
 }

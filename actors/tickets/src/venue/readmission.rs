@@ -22,17 +22,18 @@ struct EarlierAdmission {
 impl Venue {
     /// Whoever has come in since the doors opened for the new time is left out, or their ticket would admit twice.
     fn earlier_admissions(&self, id: SessionId, now: VenueTime) -> Vec<EarlierAdmission> {
-        let moved = self.sessions.get(&id).filter(|session| session.latest_end.is_some() && session.is_coming(now));
+        let moved =
+            self.timetable.sessions().get(&id).filter(|session| session.latest_end.is_some() && session.is_coming(now));
         let Some(session) = moved else { return Vec::new() };
-        let doors = self.setup.doors_open(session);
+        let doors = self.timetable.setup().doors_open(session);
 
         let mut admissions = Vec::new();
-        for (&seat, slot) in self.slots(id) {
+        for (&seat, slot) in self.seats.of_session(id) {
             let Some(SeatHolder::Ticket(ticket)) = slot.taker else { continue };
             let mut scans = self.scans(ticket).to_vec();
             if self.visits.contains_key(&seat) {
                 // The other scans of a pass belong to its other visits.
-                scans.retain(|scan| self.seat_of_entry(scan.nonce) == Some(seat));
+                scans.retain(|scan| self.visits.seat_of_entry(scan.nonce) == Some(seat));
             }
             if !scans.is_empty() && scans.iter().all(|scan| scan.is_exit || scan.at < doors) {
                 admissions.push(EarlierAdmission {

@@ -11,10 +11,11 @@ use program::size_limit::fitting;
 use serde::{Deserialize, Serialize};
 use web::texts::Localizer;
 
-use super::Venue;
 use crate::VenueTime;
-use crate::shop::billing::{PurchaseBill, ticket_line};
+use crate::shop::billing::PurchaseBill;
+use crate::shop::billing::ticket_line;
 use crate::shop::purchase::{Purchase, PurchaseStatus, RefundedTicket};
+use crate::tables::{NamedTable, RecordTable};
 use crate::ticket::Ticket;
 use crate::wire::RefundShare;
 
@@ -172,9 +173,18 @@ impl ReceiptBacklog {
     }
 }
 
-impl Venue {
+#[derive(Debug, Default)]
+pub(super) struct ReceiptQueue {
+    jobs: RecordTable<ReceiptId, ReceiptJob>,
+}
+
+impl ReceiptQueue {
+    pub(super) fn tables(&mut self) -> Vec<NamedTable<'_>> {
+        vec![("receipt_job", &mut self.jobs)]
+    }
+
     /// Queues the receipts that `purchase` needs beyond those of its copy `before`.
-    pub(super) fn queue_receipts(&mut self, purchase: &Purchase, before: Option<&Purchase>, now: VenueTime) {
+    pub(super) fn add(&mut self, purchase: &Purchase, before: Option<&Purchase>, now: VenueTime) {
         let queued_before = before.map(DueReceipt::all_of).unwrap_or_default();
         for receipt in DueReceipt::all_of(purchase) {
             if queued_before.iter().all(|known| known.uid != receipt.uid) {
@@ -187,51 +197,59 @@ impl Venue {
                     refusals: 0,
                     rests_until: None,
                 };
-                self.receipt_jobs.or_insert(job.receipt.uid, || job);
+                self.jobs.or_insert(job.receipt.uid, || job);
             }
         }
     }
 
-    /// Notes what a till has tried, and gives it its next jobs.
+    /// Notes what a till has tried, and gives it its next jobs. `shop_till` is the one that the shop's settings name.
     pub(super) fn next_receipts(
         &mut self,
         till: TillId,
         attempts: Vec<ReceiptAttempt>,
+        shop_till: Option<TillId>,
+        have_all_reported: bool,
         now: VenueTime,
     ) -> ReceiptBatch {
         for attempt in attempts {
-            self.note_attempt(till, attempt, now);
+            self.note_attempt(till, shop_till, attempt, now);
         }
 
         // After a restore, a till that has yet to report may have made some of them.
-        let named = self.online.till.filter(|_| self.require_reports().is_ok());
+        let named = shop_till.filter(|_| have_all_reported);
         let is_due = |job: &&ReceiptJob| {
-            let awaits_sale = job.receipt.of.is_some_and(|sale| self.receipt_jobs.contains_key(&sale));
-            let has_rested = job.rests_until.is_none_or(|until| until <= now) || job.till != self.online.till;
+            let awaits_sale = job.receipt.of.is_some_and(|sale| self.jobs.contains_key(&sale));
+            let has_rested = job.rests_until.is_none_or(|until| until <= now) || job.till != shop_till;
             job.till.or(named) == Some(till) && has_rested && !awaits_sale
         };
-        let mut due: Vec<&ReceiptJob> = self.receipt_jobs.values().filter(is_due).collect();
+        let mut due: Vec<&ReceiptJob> = self.jobs.values().filter(is_due).collect();
         due.sort_by_key(|job| (!job.is_in_doubt, job.refusals, job.till.is_none(), job.queued));
         let receipts = fitting(due.iter().take(BATCH_MAX).map(|job| job.receipt.clone()));
 
         for receipt in &receipts {
-            self.change_receipt_job(receipt.uid, |job| job.till = Some(till));
+            self.change_job(receipt.uid, |job| job.till = Some(till));
         }
-        ReceiptBatch { receipts, is_named: self.online.till == Some(till) }
+        ReceiptBatch { receipts, is_named: shop_till == Some(till) }
     }
 
-    fn note_attempt(&mut self, till: TillId, ReceiptAttempt { receipt, progress }: ReceiptAttempt, now: VenueTime) {
+    fn note_attempt(
+        &mut self,
+        till: TillId,
+        shop_till: Option<TillId>,
+        ReceiptAttempt { receipt, progress }: ReceiptAttempt,
+        now: VenueTime,
+    ) {
         if progress == ReceiptProgress::Made {
-            self.receipt_jobs.remove(receipt);
+            self.jobs.remove(receipt);
         }
-        if self.receipt_jobs.get(&receipt).is_none_or(|job| job.till != Some(till)) {
+        if self.jobs.get(&receipt).is_none_or(|job| job.till != Some(till)) {
             return;
         }
         let is_in_doubt = matches!(progress, ReceiptProgress::InDoubt(_));
-        if self.online.till != Some(till) && !is_in_doubt {
-            return self.change_receipt_job(receipt, ReceiptJob::release);
+        if shop_till != Some(till) && !is_in_doubt {
+            return self.change_job(receipt, ReceiptJob::release);
         }
-        self.change_receipt_job(receipt, |job| {
+        self.change_job(receipt, |job| {
             job.is_in_doubt = is_in_doubt;
             job.reason = progress.reason().map(|reason| reason.chars().take(REASON_CHARS_MAX).collect());
             if matches!(progress, ReceiptProgress::Refused(_)) {
@@ -242,32 +260,28 @@ impl Venue {
     }
 
     /// A till that is stuck says the same again and again, which must not cost a commit each time.
-    fn change_receipt_job(&mut self, uid: ReceiptId, change: impl FnOnce(&mut ReceiptJob)) {
-        let Some(stored) = self.receipt_jobs.get(&uid) else { return };
+    fn change_job(&mut self, uid: ReceiptId, change: impl FnOnce(&mut ReceiptJob)) {
+        let Some(stored) = self.jobs.get(&uid) else { return };
         let mut job = stored.clone();
         change(&mut job);
         if job != *stored {
-            self.receipt_jobs.insert(uid, job);
+            self.jobs.insert(uid, job);
         }
     }
 
     /// Frees the jobs of a till that is written off.
-    pub(super) fn release_receipt_jobs(&mut self, till: TillId) {
-        let held = self.receipt_jobs.values().filter(|job| job.till == Some(till));
+    pub(super) fn release_jobs(&mut self, till: TillId) {
+        let held = self.jobs.values().filter(|job| job.till == Some(till));
         for uid in Vec::from_iter(held.map(|job| job.receipt.uid)) {
-            self.change_receipt_job(uid, ReceiptJob::release);
+            self.change_job(uid, ReceiptJob::release);
         }
     }
 
-    pub fn receipt_backlog(&self, now: VenueTime) -> ReceiptBacklog {
-        let with_reason = self.receipt_jobs.values().find(|job| job.reason.is_some());
-        let oldest = self.receipt_jobs.values().min_by_key(|job| job.queued);
-        let overdue = oldest.filter(|job| self.online.till.is_none() || now - job.queued >= OVERDUE_AFTER);
+    pub(super) fn backlog(&self, shop_till: Option<TillId>, now: VenueTime) -> ReceiptBacklog {
+        let with_reason = self.jobs.values().find(|job| job.reason.is_some());
+        let oldest = self.jobs.values().min_by_key(|job| job.queued);
+        let overdue = oldest.filter(|job| shop_till.is_none() || now - job.queued >= OVERDUE_AFTER);
         let Some(job) = with_reason.or(overdue) else { return ReceiptBacklog::default() };
-        ReceiptBacklog {
-            waiting: self.receipt_jobs.len(),
-            till: job.till.or(self.online.till),
-            reason: job.reason.clone(),
-        }
+        ReceiptBacklog { waiting: self.jobs.len(), till: job.till.or(shop_till), reason: job.reason.clone() }
     }
 }

@@ -25,7 +25,6 @@ use crate::programme::Session;
 use crate::seats::{SeatHolder, SeatMark, SeatRef, SeatSlot};
 use crate::setup::VenueSetup;
 use crate::ticket::Ticket;
-use crate::ticket_error::{TicketError, ensure};
 use crate::wire::TicketFact;
 
 /// The kind of [`Redo`] whose state is a [`VenueChange`].
@@ -142,14 +141,14 @@ impl Venue {
     }
 
     pub(super) fn add_session_to_trail(&mut self, id: SessionId) {
-        if let Some(session) = self.sessions.get(&id).cloned() {
+        if let Some(session) = self.timetable.sessions().get(&id).cloned() {
             self.add_to_trail(VenueChange::Session { id, session });
         }
     }
 
     fn trail_action(&self, change: &VenueChange) -> TrailAction {
         let action = |verb: &str, subject: &str| TrailAction::new(crate::RECOVERY.area, verb, subject);
-        let title = |id: &SessionId| match self.sessions.get(id) {
+        let title = |id: &SessionId| match self.timetable.sessions().get(id) {
             Some(session) => format!("{} {}", session.show, session.starts.format("%Y-%m-%d %H:%M")),
             None => String::new(),
         };
@@ -167,7 +166,7 @@ impl Venue {
                 action("reserved", &format!("{number} {name}")).with_details(&seats)
             }
             VenueChange::Marked { session, seats, mark } => {
-                let names = seats.iter().filter_map(|seat| Some(self.plan_of(*session).ok()?.name_of(*seat)));
+                let names = seats.iter().filter_map(|seat| Some(self.timetable.plan_of(*session).ok()?.name_of(*seat)));
                 action(if mark.is_some() { "blocked" } else { "changed" }, &title(session))
                     .with_details(&Vec::from_iter(names).join("; "))
             }
@@ -177,7 +176,7 @@ impl Venue {
             | VenueChange::HolderNamed { id, .. }
             | VenueChange::CodeReplaced(ReplacedCode { ticket: id, .. }) => action("changed", &ticket(id)),
             VenueChange::SessionRemoved(id) => action("removed", &title(id)),
-            VenueChange::SeatRule { hall, .. } => action("changed", self.programme.hall_name(*hall)),
+            VenueChange::SeatRule { hall, .. } => action("changed", self.timetable.programme().hall_name(*hall)),
             VenueChange::BookingCancelled(_)
             | VenueChange::Revoked { .. }
             | VenueChange::Reinstated { .. }
@@ -199,40 +198,26 @@ impl Venue {
         self.jump_agent_numbers(jump);
         self.counters.booking = self.counters.booking.max(NUMBERS_FROM) + jump;
         self.counters.version = self.counters.version.max(now_ms);
-        self.run = self.run.wrapping_add(1);
-        self.informed.clear();
+        self.machines.begin_run();
         self.is_recovering = true;
 
-        for till in Vec::from_iter(self.machines.keys().copied()) {
+        for till in Vec::from_iter(self.machines.all().keys().copied()) {
             let version = self.next_version();
-            let machine = self.machine_mut(till);
+            let machine = self.machines.get_or_add(till);
             machine.allotment = version;
             machine.is_awaited = true;
         }
     }
 
-    pub(super) fn is_awaited(&self, till: TillId) -> bool {
-        self.machines.get(&till).is_some_and(|machine| machine.is_awaited)
-    }
-
-    pub fn outstanding(&self) -> Vec<TillId> {
-        self.machines.iter().filter(|(_, machine)| machine.is_awaited).map(|(till, _)| *till).collect()
-    }
-
     /// Orders of the head office wait for this, or one could take the hall of a session that is about to come back.
     pub(crate) fn has_settled(&mut self) -> bool {
-        !std::mem::take(&mut self.is_recovering) && self.outstanding().is_empty()
-    }
-
-    pub(super) fn require_reports(&self) -> Result<(), TicketError> {
-        let awaited = Vec::from_iter(self.outstanding().iter().map(TillId::to_string));
-        ensure(awaited.is_empty(), TicketError::TillsAwaited(awaited.join(", ")))
+        !std::mem::take(&mut self.is_recovering) && self.machines.outstanding().is_empty()
     }
 
     /// The till has reported, or a manager says that it has sold nothing since the backup.
     pub fn stop_awaiting(&mut self, till: TillId) {
-        if self.is_awaited(till) {
-            self.machine_mut(till).is_awaited = false;
+        if self.machines.is_awaited(till) {
+            self.machines.get_or_add(till).is_awaited = false;
         }
     }
 
@@ -255,7 +240,7 @@ impl Venue {
                 true
             }
             VenueChange::Hall { id, design } => {
-                usize::from(id) <= self.halls.len() + 1 && self.put_hall(Some(id), *design, now).is_ok()
+                usize::from(id) <= self.timetable.halls().len() + 1 && self.put_hall(Some(id), *design, now).is_ok()
             }
             VenueChange::Session { id, session } => self.put_session_back(id, session, now),
             VenueChange::Followed(delivery) => {
@@ -270,7 +255,7 @@ impl Venue {
             VenueChange::Booked(booking) => self.book_again(booking, now),
             VenueChange::BookingCancelled(id) => self.cancel_booking(id, "", now).is_ok(),
             VenueChange::Marked { session, mut seats, mark: Some(mark) } => {
-                seats.retain(|seat| self.slot((session, *seat)) == SeatSlot::default());
+                seats.retain(|seat| self.seats.slot((session, *seat)) == SeatSlot::default());
                 self.mark(session, &seats, &mark, "", now).is_ok()
             }
             VenueChange::Marked { session, seats, mark: None } => {
@@ -281,7 +266,7 @@ impl Venue {
             VenueChange::TicketExcused { id, by } => self.excuse(id, &by, now).is_ok(),
             VenueChange::MachineRecognised { till, key } => {
                 self.recognise(till, key, now);
-                self.machine_mut(till).is_awaited = true;
+                self.machines.get_or_add(till).is_awaited = true;
                 true
             }
             VenueChange::Scanned { grant, scan, is_recalled } => {
@@ -289,7 +274,7 @@ impl Venue {
                 true
             }
             VenueChange::SessionRemoved(id) => {
-                !self.sessions.contains_key(&id) || self.remove_sessions(&[id].into(), now).is_ok()
+                !self.timetable.sessions().contains_key(&id) || self.remove_sessions(&[id].into(), now).is_ok()
             }
             VenueChange::SeatRule { hall, seats, mark } => {
                 self.put_seat_rule(hall, &seats, mark.as_ref(), "", now);
@@ -320,18 +305,20 @@ impl Venue {
 
     fn put_session_back(&mut self, id: SessionId, session: Session, now: VenueTime) -> bool {
         self.counters.session = self.counters.session.max(id);
-        if self.sessions.get(&id).is_some_and(|stored| stored.version > session.version) {
+        if self.timetable.sessions().get(&id).is_some_and(|stored| stored.version > session.version) {
             return true;
         }
         let overlaps = |other: &Session| {
-            other.occupies(session.hall, session.starts, session.ends) && !self.are_slots(other, &session)
+            other.occupies(session.hall, session.starts, session.ends) && !self.timetable.are_slots(other, &session)
         };
-        let is_new = !self.sessions.contains_key(&id);
-        if !self.halls.contains_key(&session.hall) || (is_new && self.sessions.values().any(overlaps)) {
+        let is_new = !self.timetable.sessions().contains_key(&id);
+        if !self.timetable.halls().contains_key(&session.hall)
+            || (is_new && self.timetable.sessions().values().any(overlaps))
+        {
             return false;
         }
         if is_new {
-            self.sessions.insert(id, session);
+            self.timetable.put_session(id, session);
             self.publish(now);
             self.seat_sold_tickets(id..=id, now);
         } else {
@@ -342,7 +329,7 @@ impl Venue {
 
     fn book_again(&mut self, mut booking: Booking, now: VenueTime) -> bool {
         self.counters.booking = self.counters.booking.max(booking.number);
-        if self.booking(booking.id).is_ok() {
+        if self.bookings.with_id(booking.id).is_ok() {
             return true;
         }
 
@@ -364,7 +351,7 @@ impl Venue {
     /// another number. One that is gone comes back without prices, so that it sells nothing until a manager has seen it.
     pub(super) fn seat_of(&mut self, ticket: &Ticket, now: VenueTime) -> Option<SeatRef> {
         let (id, _) = ticket.place()?;
-        if !self.sessions.contains_key(&id) && now.naive_local() < ticket.grant.until {
+        if !self.timetable.sessions().contains_key(&id) && now.naive_local() < ticket.grant.until {
             let session = Session {
                 show: ticket.title.clone(),
                 hall: ticket.grant.hall,
@@ -374,21 +361,7 @@ impl Venue {
             };
             self.put_session_back(id, session, now);
         }
-        self.known_seat_of(ticket)
-    }
-
-    pub(super) fn known_seat_of(&self, ticket: &Ticket) -> Option<SeatRef> {
-        let (id, seat) = ticket.place()?;
-        let is_same = |session: &Session| session.hall == ticket.grant.hall && session.starts == ticket.starts;
-        let id = if self.sessions.get(&id).is_some_and(is_same) {
-            id
-        } else {
-            let (planned_again, _) =
-                self.sessions.iter().find(|(_, session)| is_same(session) && !session.is_cancelled)?;
-            *planned_again
-        };
-        let has_seat = self.plan_of(id).ok()?.seat(seat).is_some();
-        has_seat.then_some((id, seat))
+        self.timetable.known_seat_of(ticket)
     }
 
     /// Gives these new sessions the tickets that were reported while their hall was missing.
@@ -397,7 +370,7 @@ impl Venue {
         for sold in
             self.tickets.values().filter(|sold| sold.refunded_by.is_none() && sold.bar != Some(BarReason::Conflict))
         {
-            if let Some((session, seat)) = self.known_seat_of(&sold.ticket)
+            if let Some((session, seat)) = self.timetable.known_seat_of(&sold.ticket)
                 && sessions.contains(&session)
             {
                 seats.push(((session, seat), sold.ticket.grant.id));

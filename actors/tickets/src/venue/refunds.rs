@@ -14,6 +14,9 @@ use super::Venue;
 use super::agents::AGENTS;
 use super::recovery::VenueChange;
 use super::sales::SoldTicket;
+use super::sold::SoldTickets;
+use super::timetable::Timetable;
+use super::usages::TicketUsages;
 use crate::VenueTime;
 use crate::admission::BarReason;
 use crate::ids::TicketId;
@@ -59,48 +62,32 @@ fn undeserved_saving(members: &[&SoldTicket]) -> Money {
     saving
 }
 
-impl Venue {
-    pub(super) fn is_for_cancelled_session(&self, sold: &SoldTicket) -> bool {
-        self.sessions.get(&sold.ticket.grant.session).is_some_and(|session| session.is_cancelled)
-    }
+/// Says what tickets are worth. It changes nothing.
+#[derive(Clone, Copy)]
+pub struct RefundRules<'a> {
+    timetable: &'a Timetable,
+    tickets: &'a SoldTickets,
+    usages: &'a TicketUsages,
+}
 
-    pub(super) fn is_void(&self, sold: &SoldTicket) -> bool {
-        self.is_for_cancelled_session(sold) || sold.bar == Some(BarReason::Conflict)
-    }
-
+impl<'a> RefundRules<'a> {
     /// Lists the tickets that were paid for and cannot be used, until they are refunded.
-    pub fn owed_tickets(&self) -> impl Iterator<Item = &SoldTicket> {
-        self.tickets
-            .values()
-            .filter(|sold| sold.refunded_by.is_none() && sold.issue.paid.is_positive() && self.is_void(sold))
-    }
-
-    /// A refund is owed if the visitor is not at fault. Then neither the day nor an earlier admission matters.
-    pub(super) fn is_owed(&self, sold: &SoldTicket) -> bool {
-        self.is_void(sold) || sold.excused_by.is_some()
-    }
-
-    /// Returns whether the session is no longer what the guest has bought.
-    fn is_rescheduled(&self, SoldTicket { ticket, .. }: &SoldTicket) -> bool {
-        let is_other_show =
-            self.setup.show(&ticket.title).is_some_and(|show| ![0, show.id].contains(&ticket.terms.show));
-        is_other_show || !ticket.terms.allows_start(ticket.starts)
-    }
-
-    fn is_blameless(&self, sold: &SoldTicket) -> bool {
-        self.is_owed(sold) || self.is_rescheduled(sold)
+    pub fn owed_tickets(self) -> impl Iterator<Item = &'a SoldTicket> {
+        self.tickets.values().filter(move |sold| {
+            sold.refunded_by.is_none() && sold.issue.paid.is_positive() && self.timetable.is_void(sold)
+        })
     }
 
     fn returnable(&self, id: TicketId) -> Result<&SoldTicket, TicketError> {
         let sold = self.tickets.get(&id).ok_or(TicketError::NoTicket)?;
         ensure(sold.refunded_by.is_none(), TicketError::Refunded)?;
         ensure(!sold.needs_proof(), TicketError::Stolen)?;
-        ensure(self.is_owed(sold) || self.scans(id).is_empty(), TicketError::Used)?;
+        ensure(self.timetable.is_owed(sold) || self.usages.scans_of(sold).is_empty(), TicketError::Used)?;
         Ok(sold)
     }
 
     fn refund_percent(&self, sold: &SoldTicket, at: NaiveDateTime) -> u32 {
-        if self.is_blameless(sold) { 100 } else { sold.percent_by_terms(at) }
+        if self.timetable.is_blameless(sold) { 100 } else { sold.percent_by_terms(at) }
     }
 
     /// Returns what is refunded of a ticket today, in per cent, before its group is looked at.
@@ -110,7 +97,7 @@ impl Venue {
         Ok(percent)
     }
 
-    pub(super) fn refund_shares(&self, ids: &[TicketId], now: VenueTime) -> Result<Vec<RefundShare>, TicketError> {
+    pub(crate) fn refund_shares(&self, ids: &[TicketId], now: VenueTime) -> Result<Vec<RefundShare>, TicketError> {
         ensure(ids.len() <= TICKETS_MAX, TicketError::SeatCount(TICKETS_MAX as u32))?;
         ids.iter().try_for_each(|id| self.quote(*id, now).map(drop))?;
         let shares = self.shares_at(ids, now.naive_local());
@@ -126,7 +113,7 @@ impl Venue {
         let mut leaving: BTreeMap<_, Vec<&SoldTicket>> = BTreeMap::new();
         for sold in ids.iter().filter_map(|id| self.tickets.get(id)) {
             shares.insert(sold.ticket.grant.id, RefundShare::of_percent(self.refund_percent(sold, at)));
-            if sold.ticket.bundle.is_some() && sold.ticket.price.is_positive() && !self.is_blameless(sold) {
+            if sold.ticket.bundle.is_some() && sold.ticket.price.is_positive() && !self.timetable.is_blameless(sold) {
                 leaving.entry((sold.party(), sold.ticket.bundle)).or_default().push(sold);
             }
         }
@@ -137,7 +124,8 @@ impl Venue {
         };
         for (group, leavers) in leaving {
             let members = self.tickets.values().filter(|sold| (sold.party(), sold.ticket.bundle) == group);
-            let mut members: Vec<_> = members.filter(|sold| !has_left(sold) || self.is_blameless(sold)).collect();
+            let mut members: Vec<_> =
+                members.filter(|sold| !has_left(sold) || self.timetable.is_blameless(sold)).collect();
             let paid_before = undeserved_saving(&members);
             members.retain(|member| leavers.iter().all(|leaver| leaver.ticket.grant.id != member.ticket.grant.id));
             let withheld = undeserved_saving(&members) - paid_before;
@@ -152,6 +140,12 @@ impl Venue {
             }
         }
         shares
+    }
+}
+
+impl Venue {
+    pub fn refund_rules(&self) -> RefundRules<'_> {
+        RefundRules { timetable: &self.timetable, tickets: &self.tickets, usages: &self.usages }
     }
 
     pub(super) fn check_not_refunded(&self, id: TicketId, till: TillId, claim: Uuid) -> Result<(), TicketError> {
@@ -191,13 +185,17 @@ impl Venue {
 
             let sold = &self.tickets[id];
             let grant = sold.grant();
-            ensure(self.is_owed(sold) || self.scans(*id).is_empty(), TicketError::Used)?;
+            ensure(self.timetable.is_owed(sold) || self.scans(*id).is_empty(), TicketError::Used)?;
             if self.is_at_home_gate(&grant) {
-                let doors =
-                    self.sessions.get(&grant.session).map_or(grant.from, |session| self.setup.doors_open(session));
+                let doors = self
+                    .timetable
+                    .sessions()
+                    .get(&grant.session)
+                    .map_or(grant.from, |session| self.timetable.setup().doors_open(session));
                 // A gate that is cut off may not have heard that the session was put off.
                 let was_moved = sold.ticket.terms.starts.is_some_and(|printed| printed < sold.ticket.starts);
-                let may_be_used = !self.is_void(sold) && (was_moved || now.naive_local() >= doors.min(grant.from));
+                let may_be_used =
+                    !self.timetable.is_void(sold) && (was_moved || now.naive_local() >= doors.min(grant.from));
                 if !declared.is_last_try {
                     all_gates_know = false;
                 } else if may_be_used {

@@ -10,16 +10,17 @@ use web::texts::Localizer;
 
 use super::recovery::VenueChange;
 use super::{Venue, till_label};
+use crate::VenueTime;
 use crate::admission::{BarReason, GateScan};
 use crate::code::{self, TicketGrant};
 use crate::ids::TicketId;
+use crate::is_default;
 use crate::programme::Session;
 use crate::reports::{RefundPayout, TicketIncident};
 use crate::seats::{SeatHolder, SeatMark, SeatRef, SeatSlot};
-use crate::ticket::{Ticket, TicketIssue, read_number};
+use crate::ticket::{Ticket, TicketIssue};
 use crate::ticket_error::{TicketError, ensure};
 use crate::wire::{RefundPosting, TicketFact};
-use crate::{VenueTime, is_default};
 
 const SCANS_SHOWN_MAX: usize = 3;
 
@@ -152,8 +153,8 @@ impl Venue {
 
         let new = sold.into_iter().filter(|(ticket, _)| !self.tickets.contains_key(&ticket.grant.id));
         let mut new: Vec<SoldTicket> = new.map(|(ticket, issue)| SoldTicket::new(ticket, issue)).collect();
-        new.iter_mut().for_each(|sold| self.adopt_ticket(&mut sold.ticket));
-        self.inherit_terms(&mut new, &Vec::from_iter(refunded.iter().map(|(id, _)| *id)));
+        new.iter_mut().for_each(|sold| self.timetable.adopt_ticket(&mut sold.ticket));
+        self.refund_rules().inherit_terms(&mut new, &Vec::from_iter(refunded.iter().map(|(id, _)| *id)));
 
         // Refunds come first, because an exchange may sell the same seat again.
         let mut vacated = Vec::new();
@@ -179,13 +180,14 @@ impl Venue {
         let place = self.seat_of(ticket, now);
         let has_left_hall = |session: &Session| session.latest_end.is_some() && session.hall != ticket.grant.hall;
         let mut bar = self
-            .sessions
+            .timetable
+            .sessions()
             .get(&ticket.grant.session)
             .filter(|session| has_left_hall(session))
             .map(|_| BarReason::Conflict);
         let place = place.filter(|_| bar.is_none());
         if let Some(seat) = place {
-            let slot = self.slot(seat);
+            let slot = self.seats.slot(seat);
             if !vacated.contains(&seat) && !self.expects_sale(till, claim, &slot) {
                 let incident = if slot == SeatSlot::default() {
                     TicketIncident::SoldLate
@@ -206,24 +208,25 @@ impl Venue {
 
         let last_number = self.counters.numbers.entry(till).or_default();
         *last_number = issue.number.max(*last_number);
-        self.log.sale(ticket, issue, self.setup.show(&ticket.title), place.is_some() && bar.is_none());
+        self.log.sale(ticket, issue, self.timetable.setup().show(&ticket.title), place.is_some() && bar.is_none());
         self.tickets.insert(id, SoldTicket { bar, ..sold });
         self.recall_from_earlier_gates([id]);
         self.update_gates(id);
-        if let Some(payout) = self.early_refunds.remove(id) {
+        if let Some(payout) = self.tickets.take_early_refund(id) {
             self.refund(id, payout);
         }
     }
 
     fn is_catching_up(&self, till: TillId) -> bool {
-        self.is_redoing || self.is_awaited(till)
+        self.is_redoing || self.machines.is_awaited(till)
     }
 
     /// After a restore, the next sale of a seat may be reported before the refund that had freed it.
     fn seat_displaced_ticket(&mut self, seat: SeatRef, now: VenueTime) {
         let mut displaced = self.tickets.values().filter(|sold| sold.bar == Some(BarReason::Conflict));
-        let found = displaced.find(|sold| sold.refunded_by.is_none() && self.known_seat_of(&sold.ticket) == Some(seat));
-        let Some(sold) = found.cloned().filter(|_| self.slot(seat).taker.is_none()) else { return };
+        let found = displaced
+            .find(|sold| sold.refunded_by.is_none() && self.timetable.known_seat_of(&sold.ticket) == Some(seat));
+        let Some(sold) = found.cloned().filter(|_| self.seats.slot(seat).taker.is_none()) else { return };
         let id = sold.ticket.grant.id;
         self.put_slot(seat, SeatSlot { mark: None, taker: Some(SeatHolder::Ticket(id)) }, &sold.number(), now);
         self.tickets.insert(id, SoldTicket { bar: None, ..sold });
@@ -243,7 +246,7 @@ impl Venue {
     fn refund(&mut self, id: TicketId, payout: RefundPayout) -> Option<SeatRef> {
         let RefundPayout { till, at: now, .. } = payout;
         if !self.tickets.contains_key(&id) && self.is_catching_up(till) {
-            self.early_refunds.insert(id, payout);
+            self.tickets.note_early_refund(id, payout);
             return None;
         }
         let sold = self.tickets.get_mut(id).filter(|sold| sold.refunded_by.is_none())?;
@@ -251,20 +254,23 @@ impl Venue {
         sold.refunding = None;
         let SoldTicket { ticket, issue, .. } = sold.clone();
 
-        if !self.is_owed(&self.tickets[&id])
+        if !self.timetable.is_owed(&self.tickets[&id])
             && let Some(scan) = self.scans(id).first().cloned()
         {
             self.log.incident(now, TicketIncident::AdmittedRevoked, &scan.gate, ticket.logged_name());
         }
 
-        let seat = self.known_seat_of(&ticket).filter(|seat| self.slot(*seat).taker == Some(SeatHolder::Ticket(id)));
+        let seat = self
+            .timetable
+            .known_seat_of(&ticket)
+            .filter(|seat| self.seats.slot(*seat).taker == Some(SeatHolder::Ticket(id)));
         if let Some(seat) = seat {
             self.put_slot(seat, self.vacated_slot(seat), &till_label(till), now);
         }
         if ticket.grant.is_pass() {
-            self.booked_seats(id, now).into_iter().for_each(|seat| self.put_visit(seat, None, now));
+            self.visit_rules().booked_seats(id, now).into_iter().for_each(|seat| self.put_visit(seat, None, now));
         }
-        self.log.refund(&ticket, &issue, self.setup.show(&ticket.title), payout, seat);
+        self.log.refund(&ticket, &issue, self.timetable.setup().show(&ticket.title), payout, seat);
         self.update_gates(id);
         seat
     }
@@ -275,40 +281,29 @@ impl Venue {
         let is_refunded = sold.refunded_by.is_some() || sold.refunding.is_some() || sold.excused_at.is_some();
         let bar = if is_refunded { Some(BarReason::Refunded) } else { sold.bar };
         let grant = sold.grant();
-        self.touch_purchase(sold.issue.receipt);
+        self.online.touch_purchase(sold.issue.receipt);
         if self.usages.get(&grant.id).and_then(|usage| usage.bar) != bar {
             self.change_usage(grant, true, |usage| usage.bar = bar);
         }
     }
 
     pub(super) fn scans(&self, id: TicketId) -> &[GateScan] {
-        let usage = self.tickets.get(&id).and_then(|sold| self.usages.get(&sold.grant().id));
-        usage.map_or(&[], |usage| &usage.scans)
-    }
-
-    /// Finds a ticket by any of its codes.
-    pub(super) fn ticket_of(&self, grant: &TicketGrant) -> Option<&SoldTicket> {
-        self.tickets.get(self.reissued.get(&grant.id).unwrap_or(&grant.id))
-    }
-
-    pub(super) fn numbered_ticket(&self, text: &str) -> Option<&SoldTicket> {
-        let number = read_number(text)?;
-        self.tickets.values().find(|sold| (sold.issue.till, sold.issue.number) == number)
+        self.tickets.get(&id).map_or(&[], |sold| self.usages.scans_of(sold))
     }
 
     /// Finds a ticket by its code, or by its number such as "2-117".
     pub fn find(&self, text: &str, now: VenueTime) -> Result<FoundTicket, TicketError> {
-        let grant = code::read(text, &self.programme.keys).ok();
-        let sold = grant.map_or_else(|| self.numbered_ticket(text), |grant| self.ticket_of(&grant));
+        let grant = code::read(text, &self.timetable.programme().keys).ok();
+        let sold = grant.map_or_else(|| self.tickets.with_number(text), |grant| self.tickets.with_code(&grant));
         let sold = sold.ok_or(TicketError::NoTicket)?.clone();
         // Whoever shows the old paper must not get a copy of the new one.
         ensure(grant.is_none_or(|grant| grant.id == sold.grant().id), TicketError::Replaced)?;
 
         let id = sold.ticket.grant.id;
-        let seats = if sold.ticket.grant.is_pass() { self.booked_seats(id, now) } else { Vec::new() };
-        let booked = seats.into_iter().filter_map(|seat| self.describe_visit(seat)).collect();
-        let refund = sold.require_own_money().and_then(|()| self.quote(id, now));
-        let is_cancelled = self.is_for_cancelled_session(&sold);
+        let seats = if sold.ticket.grant.is_pass() { self.visit_rules().booked_seats(id, now) } else { Vec::new() };
+        let booked = seats.into_iter().filter_map(|seat| self.timetable.describe_visit(seat)).collect();
+        let refund = sold.require_own_money().and_then(|()| self.refund_rules().quote(id, now));
+        let is_cancelled = self.timetable.is_for_cancelled_session(&sold);
         Ok(FoundTicket { sold, scans: self.scans(id).to_vec(), refund, booked, is_cancelled })
     }
 

@@ -13,6 +13,7 @@ use crate::VenueTime;
 use crate::ids::SessionId;
 use crate::plan::{HallId, SeatNo};
 use crate::seats::{SeatMark, SeatRef, SeatSlot};
+use crate::tables::{NamedTable, RecordTable};
 
 /// A till gets its seats this long before the start. That covers a server that is down for a weekend.
 const ALLOTMENT_LEAD: TimeDelta = TimeDelta::days(3);
@@ -31,13 +32,48 @@ impl RuleStage {
     }
 }
 
-impl Venue {
-    pub fn seat_rules(&self, hall: HallId) -> BTreeMap<SeatMark, BTreeSet<SeatNo>> {
+#[derive(Debug, Default)]
+pub struct SeatRules {
+    marks: RecordTable<(HallId, SeatNo), SeatMark>,
+    stages: RecordTable<SessionId, RuleStage>,
+}
+
+impl SeatRules {
+    pub(super) fn tables(&mut self) -> Vec<NamedTable<'_>> {
+        vec![("seat_rule", &mut self.marks), ("rule_stage", &mut self.stages)]
+    }
+
+    pub fn of_hall(&self, hall: HallId) -> BTreeMap<SeatMark, BTreeSet<SeatNo>> {
         let mut rules: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
-        for ((_, seat), mark) in self.seat_rules.range((hall, 0)..=(hall, SeatNo::MAX)) {
+        for ((_, seat), mark) in self.marks.range((hall, 0)..=(hall, SeatNo::MAX)) {
             rules.entry(mark.clone()).or_default().insert(*seat);
         }
         rules
+    }
+
+    pub(crate) fn allot_again_later(&mut self, id: SessionId) {
+        if let Some(stage) = self.stages.get_mut(id) {
+            *stage = RuleStage::BlocksAndQuotas;
+        }
+    }
+
+    pub(super) fn is_blocked(&self, hall: HallId, seat: SeatNo) -> bool {
+        self.marks.get(&(hall, seat)) == Some(&SeatMark::Blocked)
+    }
+
+    pub(super) fn keep_seats(&mut self, hall: HallId, has_seat: impl Fn(SeatNo) -> bool) {
+        self.marks.retain(|(of_hall, seat), _| of_hall != hall || has_seat(seat));
+    }
+
+    /// If the session stays, it gets the rules anew.
+    pub(super) fn forget_session(&mut self, id: SessionId) {
+        self.stages.remove(id);
+    }
+}
+
+impl Venue {
+    pub fn seat_rules(&self) -> &SeatRules {
+        &self.seat_rules
     }
 
     /// Without a mark, the seats' rules end. Coming sessions follow, except where a seat is taken.
@@ -52,8 +88,8 @@ impl Venue {
         let mut ended = BTreeMap::new();
         for seat in seats {
             let before = match mark {
-                Some(mark) => self.seat_rules.insert((hall, *seat), mark.clone()),
-                None => self.seat_rules.remove((hall, *seat)),
+                Some(mark) => self.seat_rules.marks.insert((hall, *seat), mark.clone()),
+                None => self.seat_rules.marks.remove((hall, *seat)),
             };
             ended.extend(before.filter(|before| Some(before) != mark).map(|before| (*seat, before)));
         }
@@ -62,14 +98,15 @@ impl Venue {
             return;
         }
 
-        let coming = self.sessions.iter().filter(|(_, session)| session.hall == hall && session.is_coming(now));
+        let coming =
+            self.timetable.sessions().iter().filter(|(_, session)| session.hall == hall && session.is_coming(now));
         for id in Vec::from_iter(coming.map(|(id, _)| *id)) {
-            let kept = ended.iter().filter(|(seat, mark)| self.slot((id, **seat)).mark.as_ref() == Some(mark));
+            let kept = ended.iter().filter(|(seat, mark)| self.seats.slot((id, **seat)).mark.as_ref() == Some(mark));
             let kept: BTreeSet<SeatNo> = kept.map(|(seat, _)| *seat).collect();
             if !kept.is_empty() {
                 self.unmark(id, &kept, by, now);
             }
-            if let Some(mark) = mark.filter(|mark| self.rule_stages.get(&id) >= Some(&RuleStage::of(mark))) {
+            if let Some(mark) = mark.filter(|mark| self.seat_rules.stages.get(&id) >= Some(&RuleStage::of(mark))) {
                 self.mark_free_seats(id, seats, mark, now);
             }
         }
@@ -77,39 +114,38 @@ impl Venue {
     }
 
     pub(super) fn apply_seat_rules(&mut self, now: VenueTime) {
-        if self.seat_rules.is_empty() || self.is_redoing || self.require_reports().is_err() {
+        if self.seat_rules.marks.is_empty() || self.is_redoing || self.machines.require_reports().is_err() {
             return;
         }
         for (id, session) in self.programme().sessions.iter().filter(|(_, session)| session.is_coming(now)) {
             let is_near = session.is_on_sale(now) && session.starts - ALLOTMENT_LEAD <= now.naive_local();
             // Seats that are on their way back from a till cannot be allotted yet.
-            let is_recalled =
-                || self.machines.values().any(|till| till.recalled.range((*id, 0)..(*id + 1, 0)).next().is_some());
+            let is_recalled = || {
+                self.machines.all().values().any(|till| till.recalled.range((*id, 0)..(*id + 1, 0)).next().is_some())
+            };
             let due = if is_near && !is_recalled() { RuleStage::Allotments } else { RuleStage::BlocksAndQuotas };
-            let done = self.rule_stages.get(id).copied();
+            let done = self.seat_rules.stages.get(id).copied();
             if done >= Some(due) {
                 continue;
             }
-            for (mark, seats) in self.seat_rules(session.hall) {
+            for (mark, seats) in self.seat_rules.of_hall(session.hall) {
                 let stage = RuleStage::of(&mark);
                 if done < Some(stage) && stage <= due {
                     self.mark_free_seats(*id, &seats, &mark, now);
                 }
             }
-            self.rule_stages.insert(*id, due);
-        }
-    }
-
-    pub(super) fn allot_again_later(&mut self, id: SessionId) {
-        if let Some(stage) = self.rule_stages.get_mut(id) {
-            *stage = RuleStage::BlocksAndQuotas;
+            self.seat_rules.stages.insert(*id, due);
         }
     }
 
     /// A seat that is refunded or given back stays off sale if it has been blocked for good since.
     pub(super) fn vacated_slot(&self, (session, seat): SeatRef) -> SeatSlot {
-        let rule = self.sessions.get(&session).and_then(|session| self.seat_rules.get(&(session.hall, seat)));
-        SeatSlot { mark: rule.filter(|mark| **mark == SeatMark::Blocked).cloned(), taker: None }
+        let is_blocked = self
+            .timetable
+            .sessions()
+            .get(&session)
+            .is_some_and(|session| self.seat_rules.is_blocked(session.hall, seat));
+        SeatSlot { mark: is_blocked.then_some(SeatMark::Blocked), taker: None }
     }
 
     fn mark_free_seats(&mut self, id: SessionId, seats: &BTreeSet<SeatNo>, mark: &SeatMark, now: VenueTime) {

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::Venue;
 use super::recovery::VenueChange;
 use crate::VenueTime;
-use crate::admission::{BarReason, TicketUsage};
+use crate::admission::BarReason;
 use crate::code::{Signer, TicketGrant, TicketPublicKey};
 use crate::ids::TicketId;
 use crate::reports::TicketIncident;
@@ -69,17 +69,13 @@ impl Venue {
 
     pub(super) fn put_code(&mut self, replaced: ReplacedCode, now: VenueTime) -> Result<(), TicketError> {
         let scans = self.scans(replaced.ticket).to_vec();
-        let sold = self.tickets.get_mut(replaced.ticket).ok_or(TicketError::NoTicket)?;
-        if self.reissued.insert(replaced.new_id, replaced.ticket).is_some() {
-            return Ok(());
-        }
-        let old = sold.grant();
-        sold.new_codes.push(replaced.new_id);
+        let old = self.tickets.get(&replaced.ticket).ok_or(TicketError::NoTicket)?.grant();
+        let Some(sold) = self.tickets.add_code(replaced.ticket, replaced.new_id) else { return Ok(()) };
         sold.issue.code.clone_from(&replaced.code);
         sold.ticket.grant.home = None;
         sold.ticket.gate.clear();
         sold.bar = None;
-        self.usages.insert(replaced.new_id, TicketUsage { scans, ..TicketUsage::new(sold.grant()) });
+        self.usages.add_new_code(sold.grant(), scans);
         self.log.incident(now, TicketIncident::CodeReplaced, &replaced.by, sold.ticket.logged_name());
 
         self.change_usage(old, true, |usage| usage.bar = Some(BarReason::Blocked));

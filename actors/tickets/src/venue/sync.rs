@@ -1,20 +1,16 @@
 //! Answers the requests of tills and gates.
 
-use std::collections::BTreeMap;
-
 use domain::ids::TillId;
 use messages::codec::to_body;
 use program::size_limit::fitting;
 
+use super::Venue;
 use super::bookings::BookingChannel;
 use super::recovery::VenueChange;
 use super::sales::FoundTicket;
-use super::{Venue, VenueMachine};
 use crate::code::TicketPublicKey;
-use crate::ids::SessionId;
-use crate::plan::{HallId, SeatNo, SeatingPlan};
 use crate::ticket_error::TicketError;
-use crate::wire::{RefundShare, SeatAllotment, TicketFact, TicketRequest, TicketSyncRequest, TicketSyncResponse};
+use crate::wire::{RefundShare, TicketFact, TicketRequest, TicketSyncRequest, TicketSyncResponse};
 use crate::{VenueTime, compat};
 
 /// A machine keeps this many keys. Tickets that were signed with an older key no longer admit.
@@ -25,23 +21,26 @@ const NEVER: u64 = u64::MAX;
 impl Venue {
     /// Returns the body of the answer.
     pub fn handle_request(&mut self, till: TillId, request: TicketRequest, now: VenueTime) -> Vec<u8> {
-        let is_earlier = self.earlier_machines.contains(&till);
+        let is_earlier = self.machines.is_earlier(till);
         let readable = |refusal| if is_earlier { compat::refusal(refusal) } else { refusal };
         match request {
             TicketRequest::Sync(report) => to_body(&self.sync(till, *report, now)),
-            TicketRequest::Plan { hall, from } => to_body(&self.part_of_plan(hall, from)),
+            TicketRequest::Plan { hall, from } => to_body(&self.timetable.part_of_plan(hall, from)),
             TicketRequest::Claim(declared) => to_body(&self.claim(till, declared, now).map_err(readable)),
             TicketRequest::Quote(ids) => {
-                let shares =
-                    self.require_not_online(&ids).and_then(|()| self.refund_shares(&ids, now)).map_err(readable);
+                let shares = self
+                    .tickets
+                    .require_not_online(&ids)
+                    .and_then(|()| self.refund_rules().refund_shares(&ids, now))
+                    .map_err(readable);
                 to_body(&shares.map(|shares| Vec::from_iter(shares.into_iter().map(RefundShare::percent))))
             }
-            TicketRequest::Return { tickets, is_exchange: true } => {
-                to_body(&self.check_online_exchange(&tickets).and_then(|()| self.exchange_shares(&tickets, now)))
-            }
-            TicketRequest::Return { tickets, .. } => {
-                to_body(&self.check_online_refund(&tickets).and_then(|()| self.refund_shares(&tickets, now)))
-            }
+            TicketRequest::Return { tickets, is_exchange: true } => to_body(
+                &self.check_online_exchange(&tickets).and_then(|()| self.refund_rules().exchange_shares(&tickets, now)),
+            ),
+            TicketRequest::Return { tickets, .. } => to_body(
+                &self.check_online_refund(&tickets).and_then(|()| self.refund_rules().refund_shares(&tickets, now)),
+            ),
             TicketRequest::Scan { code, scan } => {
                 let verdict = self.scan(&code, scan, now);
                 to_body(&Ok::<_, TicketError>(if is_earlier { compat::verdict(verdict) } else { verdict }))
@@ -60,45 +59,34 @@ impl Venue {
             TicketRequest::BookVisit { pass, seat } => to_body(&self.book_visit(pass, seat, now)),
             TicketRequest::Excuse { ticket, by } => to_body(&self.excuse(ticket, &by, now)),
             TicketRequest::Book(request) => to_body(&self.book(request, BookingChannel::Till, now)),
-            TicketRequest::Bookings(text) => to_body(&Ok::<_, TicketError>(self.find_bookings(&text))),
+            TicketRequest::Bookings(text) => to_body(&Ok::<_, TicketError>(self.bookings.find(&text))),
             TicketRequest::Receipts(attempts) => {
-                to_body(&Ok::<_, TicketError>(self.next_receipts(till, attempts, now)))
+                let have_all_reported = self.machines.outstanding().is_empty();
+                let batch =
+                    self.receipts.next_receipts(till, attempts, self.online.receipt_till(), have_all_reported, now);
+                to_body(&Ok::<_, TicketError>(batch))
             }
         }
     }
 
-    pub(super) fn part_of_plan(&self, hall: HallId, from: SeatNo) -> Result<(u64, usize, SeatingPlan), TicketError> {
-        let hall = self.halls.get(&hall).ok_or(TicketError::NoSession)?;
-        let SeatingPlan { sections, zones, seats, runs, captions } = &*hall.plan;
-        let mut part =
-            SeatingPlan { seats: fitting(seats.iter().skip(from as usize).cloned()), ..SeatingPlan::default() };
-        if from == 0 {
-            part.sections = sections.clone();
-            part.zones = zones.clone();
-            part.runs = runs.clone();
-            part.captions = captions.clone();
-        }
-        Ok((hall.version, seats.len(), part))
-    }
-
     pub(super) fn recognise(&mut self, till: TillId, key: TicketPublicKey, now: VenueTime) {
-        let keys = self.machines.get(&till).map_or(&[][..], |machine| &machine.keys);
+        let keys = self.machines.all().get(&till).map_or(&[][..], |machine| &machine.keys);
         if keys.last() == Some(&key) {
             return;
         }
 
         let has_lost_database = !keys.is_empty();
         let lost: Vec<_> =
-            if has_lost_database { self.allotted(till).map(|seat| (seat, NEVER)).collect() } else { Vec::new() };
+            if has_lost_database { self.seats.allotted(till).map(|seat| (seat, NEVER)).collect() } else { Vec::new() };
         let version = self.next_version();
-        let machine = self.machine_mut(till);
+        let machine = self.machines.get_or_add(till);
         machine.keys.retain(|known| *known != key);
         machine.keys.drain(..machine.keys.len().saturating_sub(KEYS_MAX - 1));
         machine.keys.push(key);
         machine.recalled.extend(lost);
         machine.allotment = version;
 
-        self.acknowledged.remove(&till);
+        self.usages.forget_acknowledged(till);
         self.add_to_trail(VenueChange::MachineRecognised { till, key });
         self.publish(now);
     }
@@ -117,9 +105,8 @@ impl Venue {
         now: VenueTime,
     ) -> Result<TicketSyncResponse, TicketError> {
         self.recognise(till, report.key, now);
-        if report.has_named_taxes {
-            self.earlier_machines.remove(&till);
-        } else if self.earlier_machines.insert(till) {
+        let is_earlier = !report.has_named_taxes;
+        if self.machines.set_earlier(till, is_earlier) && is_earlier {
             self.recall_from_earlier_gates(Vec::from_iter(self.tickets.keys().copied()));
         }
         for fact in report.facts {
@@ -132,57 +119,42 @@ impl Venue {
         let allotment = known(report.allotment);
         if !report.has_more {
             self.allot_busy_seats(till, &report.busy, now);
-            if report.run == Some(self.run) && self.is_awaited(till) {
+            if report.run == Some(self.machines.run()) && self.machines.is_awaited(till) {
                 self.drop_restored_claims(till, now);
             }
             // A till reports its sales again when it hears of a new run.
-            if report.run.map_or(self.informed.contains(&till), |run| run == self.run) {
+            if self.machines.knows_run(till, report.run) {
                 self.stop_awaiting(till);
             }
-            let acknowledged = self.acknowledged.entry(till).or_default();
-            *acknowledged = usages_from.max(*acknowledged);
+            self.usages.acknowledge(till, usages_from);
             self.take_back(till, allotment, &report.busy, now);
             let (reported_epoch, _) = report.gate;
-            if reported_epoch > self.machines[&till].gate_epoch() {
-                self.machine_mut(till).gate = report.gate;
+            if reported_epoch > self.machines.all()[&till].gate_epoch() {
+                self.machines.get_or_add(till).gate = report.gate;
             }
         }
 
-        let programme = if report.has_named_taxes { &self.programme } else { &self.earlier_programme };
+        let programme =
+            if report.has_named_taxes { self.timetable.programme() } else { self.timetable.earlier_programme() };
         if report.programme != programme.version {
             return Ok(TicketSyncResponse { programme: Some(programme.clone()), ..TicketSyncResponse::default() });
         }
 
-        self.informed.insert(till);
-        let machine = &self.machines[&till];
-        let changes = self.changes.range((till, usages_from + 1)..=(till, u64::MAX));
-        let usages = fitting(changes.clone().map(|(_, id)| self.usages[id].clone()));
+        self.machines.note_informed(till);
+        let machine = &self.machines.all()[&till];
+        let usages = fitting(self.usages.changed_since(till, usages_from).cloned());
         let is_allotment_stale = report.allotment != machine.allotment;
         Ok(TicketSyncResponse {
             programme: None,
-            run: self.run,
-            allotment: is_allotment_stale.then(|| (machine.allotment, self.current_allotment(till, machine))),
-            has_more: changes.clone().nth(usages.len()).is_some(),
+            run: self.machines.run(),
+            allotment: is_allotment_stale.then(|| (machine.allotment, self.seats.current_allotment(till, machine))),
+            has_more: self.usages.changed_since(till, usages_from).nth(usages.len()).is_some(),
             usages_to: usages.last().map_or(usages_from, |usage| usage.version),
             usages,
             gate: machine.gate,
             last_number: self.counters.numbers.get(&till).copied().unwrap_or(0),
             map: report.watching.and_then(|session| Some((session, self.map_for_till(till, session)?))),
-            taken: self.taken_in_programme(),
+            taken: self.seats.taken_in_programme(self.timetable.programme()),
         })
-    }
-
-    /// Leaves out the seats that the till must give back.
-    pub(super) fn current_allotment(&self, till: TillId, machine: &VenueMachine) -> SeatAllotment {
-        let mut seats = SeatAllotment::new();
-        for (session, seat) in self.allotted(till).filter(|seat| !machine.recalled.contains_key(seat)) {
-            seats.entry(session).or_default().insert(seat);
-        }
-        seats
-    }
-
-    fn taken_in_programme(&self) -> BTreeMap<SessionId, u32> {
-        let listed = self.taken.iter().filter(|(id, _)| self.programme.sessions.contains_key(id));
-        listed.map(|(id, count)| (*id, *count)).collect()
     }
 }

@@ -69,12 +69,12 @@ fn a_renamed_zone_keeps_its_places_prices_and_gates() {
         for (other_zone, old_price, at_gate) in [("Box", "10.00", &["Love"][..]), ("Sofa", "20.00", &["Sofa", "Love"])]
         {
             let mut venue = venue_of([hall("Main", "Sofa"), seated("Other", other_zone)]);
-            let seats = venue.halls()[&1].plan.seats.clone();
+            let seats = venue.timetable().halls()[&1].plan.seats.clone();
             let setup = venue.programme().setup.clone();
             change(&mut venue, hall("Main", "Love")).expect("renamed");
             assert_eq!([price(&venue, "Love"), price(&venue, "Sofa")], ["20.00", old_price]);
             assert_eq!(venue.programme().setup.gates[0].admits, at_gate);
-            assert_eq!(venue.halls()[&1].plan.seats, seats);
+            assert_eq!(venue.timetable().halls()[&1].plan.seats, seats);
 
             change(&mut venue, hall("Main", "Sofa")).expect("renamed back");
             assert_eq!(venue.programme().setup, setup);
@@ -90,7 +90,7 @@ fn a_zone_is_recognised_among_other_changes_and_never_reprices_another_hall() {
     assert_eq!([price(&venue, "Front"), price(&venue, "Love")], ["10.00", "20.00"]);
 
     let names = [("Front".into(), "Love".into()), ("Love".into(), "Front".into())].into();
-    let swapped = HallDesign { names, ..venue.halls()[&1].design.clone() };
+    let swapped = HallDesign { names, ..venue.timetable().halls()[&1].design.clone() };
     change(&mut venue, swapped).expect("swapped");
     assert_eq!([price(&venue, "Front"), price(&venue, "Love")], ["20.00", "10.00"]);
 }
@@ -183,7 +183,7 @@ fn no_edit_takes_a_sold_seat_or_its_label_away() {
 
         for id in [THEATRE, hall] {
             let path = format!("/halls/{id}/editor");
-            let plan = async || house.venue(move |venue, _| venue.halls()[&id].plan.clone()).await;
+            let plan = async || house.venue(move |venue, _| venue.timetable().halls()[&id].plan.clone()).await;
             let before = plan().await;
             assert_eq!(send(&admin, &path, &sketch_of(&admin, &path).await).await, "");
             assert_eq!(plan().await, before, "the editor alone changes nothing");
@@ -246,7 +246,7 @@ fn a_hall_is_drawn_by_dragging_and_by_keyboard() {
         }
         browser.holds("location.pathname == '/halls/5'").await;
 
-        let plan = house.venue(|venue, _| venue.halls()[&5].plan.clone()).await;
+        let plan = house.venue(|venue, _| venue.timetable().halls()[&5].plan.clone()).await;
         let runs = plan.runs.iter().map(|run| Vec::from_iter(run.iter().map(|seat| plan.name_of(*seat))).join(" "));
         assert_eq!(Vec::from_iter(runs), ["A-1 A-2 A-3", "A-4 A-5", "B-1 B-2 B-3", "B-4 B-5", "W-4 W-2"]);
         let last = &plan.seats[11];

@@ -422,7 +422,7 @@ impl World {
         let live = self.tickets.values().filter(|it| !it.is_refunded);
         assert_eq!(map.count(SeatState::Sold), live.filter_map(|it| it.paper.ticket.place()).count());
         assert_eq!(map.count(SeatState::Held) + map.count(SeatState::Paying), 0);
-        let (session, plan) = venue.session(SESSION).expect("the session");
+        let (session, plan) = venue.timetable().session(SESSION).expect("the session");
         for sold in venue.tickets().filter(|sold| sold.refunded_by.is_none()) {
             let Some((_, seat)) = sold.ticket.place() else { continue };
             let printed = &self.tickets[&sold.ticket.grant.id].paper.ticket;

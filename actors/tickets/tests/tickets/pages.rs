@@ -336,7 +336,7 @@ fn a_family_finds_a_far_day_and_reserves_with_a_count_for_each_tariff() {
         let reserve = async |inputs: &[(&str, &str)]| {
             let id = uuid::Uuid::from_u128(rand::random());
             visitor.post(&path, &[&[("id", id.to_string().as_str()), ("name", "Vera")], inputs].concat()).await?;
-            let booking = house.venue(move |venue, _| venue.booking(id)).await.expect("it is kept");
+            let booking = house.venue(move |venue, _| venue.bookings().with_id(id)).await.expect("it is kept");
             Ok::<_, String>(Vec::from_iter(booking.tickets.into_iter().map(|ticket| ticket.tariff)))
         };
         assert_eq!(visitor.json(&format!("{path}/quote?count.Adult=1&count.Child=2")).await["total"], "950.00");

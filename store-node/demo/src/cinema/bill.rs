@@ -202,7 +202,7 @@ pub fn setup() -> VenueSetup {
 
 /// Plans two weeks. What a visitor has changed in an earlier run stays, and sessions that exist are not planned again.
 pub(super) fn fill(venue: &mut Venue, now: VenueTime) -> Result<(), ValidationError> {
-    if venue.halls().is_empty() {
+    if venue.timetable().halls().is_empty() {
         for design in halls() {
             venue.put_hall(None, design, now)?;
         }

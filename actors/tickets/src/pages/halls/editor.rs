@@ -48,7 +48,7 @@ pub(super) async fn save(page: ManagerPage, id: Path<HallId>, request: HttpReque
         let bytes = read_plan_body(&page.l10n, &request, payload).await?;
         let sketch: HallSketch = serde_json::from_slice(&bytes).map_err(|error| web::body::malformed(&error))?;
         let change = change_venue(&page, move |venue, now| {
-            let before = venue.halls().remove(&id).unwrap_or_default();
+            let before = venue.timetable().halls().get(&id).cloned().unwrap_or_default();
             venue.put_hall(Some(id), sketch.design(&before.design)?, now)
         });
         change.await

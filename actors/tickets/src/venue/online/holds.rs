@@ -30,76 +30,82 @@ pub(in crate::venue) struct OnlineHold {
 impl Venue {
     pub(super) fn hold_online(&mut self, purchase: &Purchase, now: VenueTime) -> Result<VenueVerdict, TicketError> {
         let id = purchase.id;
-        let is_repeat = self.online_holds.get(&id).is_some_and(|hold| hold.question == purchase.progress.question);
+        let is_repeat = self.online.holds.get(&id).is_some_and(|hold| hold.question == purchase.progress.question);
         if !is_repeat || !self.claims.contains_key(&id) {
             self.release_online(id, now);
             self.hold_anew(purchase, now)?;
         }
-        let OnlineHold { tickets, allotted, .. } = self.online_holds[&id].clone();
+        let OnlineHold { tickets, allotted, .. } = self.online.holds[&id].clone();
         Ok(VenueVerdict::Held { tickets, allotted })
     }
 
     pub(super) fn release_online(&mut self, id: Uuid, now: VenueTime) {
-        if self.online_holds.remove(id).is_some() {
+        if self.online.holds.remove(id).is_some() {
             self.drop_claim(id, now);
         }
     }
 
     pub(super) fn void_holds(&self) -> impl Iterator<Item = Uuid> {
-        let is_void =
-            |ticket: &Ticket| self.sessions.get(&ticket.grant.session).is_none_or(|session| session.is_cancelled);
-        self.online_holds.iter().filter(move |(_, hold)| hold.tickets.iter().any(is_void)).map(|(id, _)| *id)
+        let is_void = |ticket: &Ticket| {
+            self.timetable.sessions().get(&ticket.grant.session).is_none_or(|session| session.is_cancelled)
+        };
+        self.online.holds.iter().filter(move |(_, hold)| hold.tickets.iter().any(is_void)).map(|(id, _)| *id)
     }
 
     fn hold_anew(&mut self, purchase: &Purchase, now: VenueTime) -> Result<(), TicketError> {
-        self.require_reports()?;
+        self.machines.require_reports()?;
         let wish = &purchase.wish;
         let visitor = purchase.buyer.visitor;
         ensure((1..=PUBLIC_SEATS_MAX).contains(&wish.count()), TicketError::SeatCount(PUBLIC_SEATS_MAX as u32))?;
         let tickets = if purchase.status == PurchaseStatus::PaidLate {
             self.tickets_for_late_payment(purchase, now)?
         } else {
-            let own = self.online_holds.values().filter(|hold| visitor.is_some() && hold.visitor == visitor);
-            self.setup.check_visitor_seats(own.map(|hold| hold.tickets.len()).sum::<usize>() + wish.count())?;
+            let own = self.online.holds.values().filter(|hold| visitor.is_some() && hold.visitor == visitor);
+            self.timetable
+                .setup()
+                .check_visitor_seats(own.map(|hold| hold.tickets.len()).sum::<usize>() + wish.count())?;
             self.online_tickets(wish, purchase.id, now)?
         };
 
         let places = tickets.iter().filter_map(Ticket::place);
-        let (seats, allotted): (BTreeSet<_>, _) = places.partition(|seat| self.slot(*seat) == SeatSlot::default());
-        let limited = tickets.iter().filter(|ticket| self.setup.tariff_limit(&ticket.tariff).is_some());
+        let (seats, allotted): (BTreeSet<_>, _) =
+            places.partition(|seat| self.seats.slot(*seat) == SeatSlot::default());
+        let limited = tickets.iter().filter(|ticket| self.timetable.setup().tariff_limit(&ticket.tariff).is_some());
         let conditions = SaleConditions { limited: limited.cloned().collect(), ..SaleConditions::default() };
         let needs = ReceiptNeeds { claim: purchase.id, seats, is_paying: true, conditions, ..ReceiptNeeds::default() };
         self.claim(SHOP, needs, now)?;
 
         let allotted = allotted.into_iter().map(|(_, seat)| seat).collect();
-        self.online_holds
+        self.online
+            .holds
             .insert(purchase.id, OnlineHold { question: purchase.progress.question, visitor, tickets, allotted });
         Ok(())
     }
 
     /// The shop's allotted seats are kept for when the line is down, or nothing else is left.
     fn online_tickets(&self, wish: &SeatWish, party: Uuid, now: VenueTime) -> Result<Vec<Ticket>, TicketError> {
-        let plan = self.plan_of(wish.session)?;
+        let plan = self.timetable.plan_of(wish.session)?;
         let mut openings = vec![SeatOpening::Open; plan.seats.len()];
-        for ((_, seat), slot) in self.slots(wish.session) {
+        for ((_, seat), slot) in self.seats.of_session(wish.session) {
             let is_allotted = matches!(slot, SeatSlot { mark: Some(SeatMark::Allotted(SHOP)), taker: None });
             openings[*seat as usize] = if is_allotted { SeatOpening::OnRequest } else { SeatOpening::Taken };
         }
         let opening = |seat: SeatNo| openings[seat as usize];
-        SeatChoice { programme: &self.programme, plan, opening: &opening, is_at_till: false, now }.tickets(wish, party)
+        SeatChoice { programme: self.timetable.programme(), plan, opening: &opening, is_at_till: false, now }
+            .tickets(wish, party)
     }
 
     /// The buyer gets the same seats. One who has left the choice to us may get others of the same zone.
     fn tickets_for_late_payment(&self, purchase: &Purchase, now: VenueTime) -> Result<Vec<Ticket>, TicketError> {
         let paid = purchase.sold_tickets();
         let first = paid.first().ok_or(TicketError::NoTicket)?;
-        PrintedSession::on(first).ok_or(TicketError::NoSession)?.check(&self.programme)?;
+        PrintedSession::on(first).ok_or(TicketError::NoSession)?.check(self.timetable.programme())?;
 
         let mut wish = SeatWish {
             session: purchase.wish.session,
             seats: paid.iter().map(|ticket| (ticket.grant.seat, ticket.tariff.clone())).collect(),
             tariffs: paid.iter().map(|ticket| (ticket.tariff.clone(), 1)).collect(),
-            zone: self.programme.zone_name(first.grant.hall, first.grant.zone).to_owned(),
+            zone: self.timetable.programme().zone_name(first.grant.hall, first.grant.zone).to_owned(),
         };
         let same_seats = self.online_tickets(&wish, purchase.id, now);
         let may_move =

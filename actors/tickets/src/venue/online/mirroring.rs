@@ -25,7 +25,7 @@ pub(super) struct MirrorProgress {
     /// This has a digest of each map that was sent.
     maps: BTreeMap<SessionId, u64>,
     /// The maps of these sessions may have changed since.
-    touched: BTreeSet<SessionId>,
+    pub(super) touched: BTreeSet<SessionId>,
 }
 
 impl MirrorProgress {
@@ -35,12 +35,6 @@ impl MirrorProgress {
 }
 
 impl Venue {
-    pub(in crate::venue) fn touch_online_map(&mut self, session: SessionId) {
-        if let Some(epoch) = &mut self.shop_line.epoch {
-            epoch.mirror.touched.insert(session);
-        }
-    }
-
     pub(super) fn next_mirror_parts(&mut self, sent: &mut MirrorProgress) -> Vec<MirrorPart> {
         let programme = self.programme();
         if !sent.has_programme(&programme) {
@@ -48,7 +42,7 @@ impl Venue {
             sent.plans.retain(|id, plan| programme.halls.get(id).is_some_and(|hall| hall.version == plan.version));
             sent.maps.retain(|id, _| programme.sessions.contains_key(id));
             sent.touched = programme.sessions.keys().copied().collect();
-            self.shop_line.suspects = self.purchases.keys().copied().collect();
+            self.online.line.suspects = self.online.purchases.keys().copied().collect();
             return vec![MirrorPart::Programme(programme)];
         }
 
@@ -69,9 +63,14 @@ impl Venue {
 
     fn next_plan_part(&self, sent: &mut MirrorProgress) -> Option<MirrorPart> {
         let sent_seats = |hall: &HallId| sent.plans.get(hall).map_or(0, |plan| plan.seats);
-        let hall = *self.programme.halls.keys().find(|hall| sent_seats(hall) < self.halls[hall].plan.seats.len())?;
+        let hall = *self
+            .timetable
+            .programme()
+            .halls
+            .keys()
+            .find(|hall| sent_seats(hall) < self.timetable.halls()[hall].plan.seats.len())?;
         let first_seat = sent_seats(&hall);
-        let (version, seat_count, plan) = self.part_of_plan(hall, first_seat as SeatNo).ok()?;
+        let (version, seat_count, plan) = self.timetable.part_of_plan(hall, first_seat as SeatNo).ok()?;
         sent.plans.insert(hall, SentPlan { version, seats: first_seat + plan.seats.len() });
         Some(MirrorPart::Plan(Arc::new(PlanPart { hall, version, first_seat, seat_count, plan })))
     }

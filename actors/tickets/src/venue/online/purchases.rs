@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use domain::ids::ReceiptId;
 use uuid::Uuid;
 
 use crate::VenueTime;
@@ -33,22 +32,10 @@ fn refund_claim(purchase: &Purchase, refund: &PurchaseRefund) -> ReceiptNeeds {
 }
 
 impl Venue {
-    /// Forgets the purchases whose tickets the venue no longer keeps.
-    pub(in crate::venue) fn index_purchases(&mut self) {
-        let is_kept = |bought: &PurchasedTicket| self.tickets.contains_key(&bought.ticket.grant.id);
-        self.purchases.retain(|_, purchase| purchase.tickets.iter().any(is_kept));
-        self.shop_line.purchase_ids = self.purchases.values().map(|purchase| (purchase.receipt, purchase.id)).collect();
-    }
-
-    /// A ticket of this receipt has changed.
-    pub(in crate::venue) fn touch_purchase(&mut self, receipt: ReceiptId) {
-        self.shop_line.suspects.extend(self.shop_line.purchase_ids.get(&receipt));
-    }
-
     /// Taking the same state again changes nothing. Returns `None` while a refund waits.
     pub(super) fn take_purchase(&mut self, mut purchase: Purchase, now: VenueTime) -> Option<VenueVerdict> {
         let id = purchase.id;
-        let before = self.purchases.get(&id).cloned();
+        let before = self.online.purchases.get(&id).cloned();
         if before.is_none() {
             if purchase.progress.is_reported && purchase.ends().is_none_or(|ends| ends + KEPT <= now.naive_local()) {
                 return Some(VenueVerdict::Refused(TicketError::NoTicket));
@@ -56,7 +43,7 @@ impl Venue {
             let sold =
                 purchase.tickets.iter().filter_map(|bought| Some((bought.ticket.clone(), bought.issue.clone()?)));
             self.end(SHOP, id, sold.collect(), Vec::new(), RefundPosting::default(), now);
-            self.online_holds.remove(id);
+            self.online.holds.remove(id);
         }
 
         let mut verdict = Some(VenueVerdict::Noted);
@@ -73,19 +60,19 @@ impl Venue {
         }
 
         purchase.progress.is_reported = true;
-        self.shop_line.purchase_ids.insert(purchase.receipt, id);
-        self.shop_line.suspects.insert(id);
+        self.online.line.purchase_ids.insert(purchase.receipt, id);
+        self.online.line.suspects.insert(id);
         if before.as_ref() != Some(&purchase) {
-            self.queue_receipts(&purchase, before.as_ref(), now);
-            self.purchases.insert(id, purchase);
+            self.receipts.add(&purchase, before.as_ref(), now);
+            self.online.purchases.insert(id, purchase);
         }
         verdict
     }
 
     fn judge_refund(&mut self, purchase: &Purchase, refund: &PurchaseRefund, now: VenueTime) -> Option<VenueVerdict> {
-        self.require_reports().ok()?;
+        self.machines.require_reports().ok()?;
         let verdict = self.revoke_online(purchase, refund, now).transpose()?;
-        self.shop_line.refund_tries.remove(&refund.receipt);
+        self.online.line.refund_tries.remove(&refund.receipt);
         Some(verdict.unwrap_or_else(VenueVerdict::Refused))
     }
 
@@ -98,12 +85,12 @@ impl Venue {
         let ids = refunded_ids(purchase, refund);
         ids.iter().try_for_each(|id| self.check_not_refunded(*id, SHOP, refund.receipt.0))?;
         let asked_at = now + (refund.asked_at - now.naive_local());
-        let mut shares = self.refund_shares(&ids, asked_at);
+        let mut shares = self.refund_rules().refund_shares(&ids, asked_at);
         let is_whole = shares.as_ref().is_ok_and(|shares| shares.iter().all(|share| share.part == share.whole));
         if refund.wish.basis == RefundBasis::Full && !is_whole {
             let by = if refund.wish.by.is_empty() { till_label(SHOP) } else { refund.wish.by.clone() };
             ids.iter().try_for_each(|id| self.excuse(*id, &by, now))?;
-            shares = self.refund_shares(&ids, asked_at);
+            shares = self.refund_rules().refund_shares(&ids, asked_at);
         }
 
         let lines = refund.wish.tickets.iter().zip(shares?).map(|(&index, share)| RefundedTicket { index, share });
@@ -113,7 +100,7 @@ impl Venue {
             return Ok(Some(VenueVerdict::Offered(amount)));
         }
 
-        let tries = self.shop_line.refund_tries.entry(refund.receipt).or_default();
+        let tries = self.online.line.refund_tries.entry(refund.receipt).or_default();
         *tries += 1;
         let needs = ReceiptNeeds { is_last_try: *tries >= REFUND_TRIES_MAX, ..refund_claim(purchase, refund) };
         Ok(self.claim(SHOP, needs, now)?.then_some(VenueVerdict::Revoked(lines)))
@@ -143,16 +130,16 @@ impl Venue {
     pub(super) fn changed_standings(&mut self) -> BTreeMap<Uuid, Vec<TicketStanding>> {
         let mut changed = BTreeMap::new();
         while changed.len() < STANDINGS_AT_ONCE_MAX
-            && let Some(id) = self.shop_line.suspects.pop_first()
+            && let Some(id) = self.online.line.suspects.pop_first()
         {
-            let Some(purchase) = self.purchases.get(&id) else { continue };
+            let Some(purchase) = self.online.purchases.get(&id) else { continue };
             let standings: Vec<TicketStanding> =
                 purchase.tickets.iter().map(|bought| self.standing_of(bought)).collect();
             if standings.iter().ne(purchase.tickets.iter().map(|bought| &bought.standing)) {
                 changed.insert(id, standings);
             }
         }
-        self.shop_line.suspects.extend(changed.keys());
+        self.online.line.suspects.extend(changed.keys());
         changed
     }
 
@@ -162,14 +149,14 @@ impl Venue {
         let validity = match (sold.refunded_by, sold.bar) {
             (Some(SHOP), _) => TicketValidity::RefundedOnline,
             (Some(_), _) => TicketValidity::ReturnedAtVenue,
-            _ if self.is_for_cancelled_session(sold) => TicketValidity::SessionCancelled,
+            _ if self.timetable.is_for_cancelled_session(sold) => TicketValidity::SessionCancelled,
             (_, Some(BarReason::Conflict)) => TicketValidity::SeatLost,
             (_, Some(_)) => TicketValidity::Blocked,
             (_, None) => TicketValidity::Valid,
         };
         // By the id of the show, the shop tells another show from a renamed one.
         let mut ticket = sold.ticket.clone();
-        ticket.terms.show = self.setup.show(&ticket.title).map_or(ticket.terms.show, |show| show.id);
+        ticket.terms.show = self.timetable.setup().show(&ticket.title).map_or(ticket.terms.show, |show| show.id);
         TicketStanding {
             validity,
             changed: (ticket != bought.ticket).then(|| Box::new(ticket)),

@@ -76,3 +76,9 @@ impl StoredTable for VisitTable {
         Ok(())
     }
 }
+
+impl VisitTable {
+    pub(crate) fn seat_of_entry(&self, scan: Uuid) -> Option<SeatRef> {
+        self.seats(VisitKey::Entered(scan)).next_back()
+    }
+}

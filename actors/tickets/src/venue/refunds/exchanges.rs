@@ -3,11 +3,11 @@
 
 use std::cmp::Reverse;
 
+use super::RefundRules;
 use crate::VenueTime;
 use crate::ids::TicketId;
 use crate::ticket::{Ticket, short_of_bundle, too_few};
 use crate::ticket_error::{TicketError, ensure};
-use crate::venue::Venue;
 use crate::venue::sales::SoldTicket;
 use crate::wire::{RefundShare, TicketExchange};
 
@@ -31,7 +31,7 @@ fn replaced_members<'a>(new: &[Ticket], returned: &[&'a SoldTicket]) -> Vec<Opti
     replaced
 }
 
-impl Venue {
+impl RefundRules<'_> {
     /// An unused ticket counts in full towards another one until its session is over.
     pub(crate) fn exchange_shares(&self, ids: &[TicketId], now: VenueTime) -> Result<Vec<RefundShare>, TicketError> {
         for id in ids {
@@ -77,7 +77,7 @@ impl Venue {
         for (sold, member) in new.iter_mut().zip(replaced) {
             let fellow = || returned.iter().copied().find(|old| is_same_group(&sold.ticket, &old.ticket));
             // Whoever had to leave still counts for the group, so their new ticket must not count again.
-            if let Some(member) = member.or_else(fellow).filter(|old| !self.is_blameless(old)) {
+            if let Some(member) = member.or_else(fellow).filter(|old| !self.timetable.is_blameless(old)) {
                 sold.joined = Some(member.party());
                 sold.ticket.bundle = member.ticket.bundle;
             }

@@ -28,7 +28,7 @@ fn buyers_are_told_of_a_move_and_a_cancelled_session_stays_owed_until_the_provid
         post(&admin, "/tickets/calendar", "do=cancel&sessions=1").await.unwrap();
         until("the provider is asked", async || charge(&online, purchase.id).refunds.pop()).await;
         until("nobody can pay any more", async || online.stripe.open_checkouts().is_empty().then_some(())).await;
-        let owed = async || online.venue(|venue, _| venue.owed_tickets().count()).await;
+        let owed = async || online.venue(|venue, _| venue.refund_rules().owed_tickets().count()).await;
         assert_eq!(owed().await, 2);
         online.stripe.settle_refunds(ProviderRefundState::Paid).await;
         until("nothing is owed", async || (owed().await == 0).then_some(())).await;

@@ -62,7 +62,7 @@ struct SampleVenue {
 
 impl SampleVenue {
     fn plan(self, venue: &mut Venue, now: VenueTime, clock: &Clock) -> Result<(), ValidationError> {
-        if !venue.halls().is_empty() {
+        if !venue.timetable().halls().is_empty() {
             return Ok(());
         }
         let rows = DrawnRow {

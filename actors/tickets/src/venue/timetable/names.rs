@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use domain::require;
 use domain::validation::ValidationError;
 
+use super::{Hall, Timetable};
 use crate::VenueTime;
 use crate::plan::HallId;
 use crate::setup::{Season, TicketPrice, VenueSetup};
-use crate::venue::{Hall, Venue};
 
 struct Renaming<'a> {
     old: &'a str,
@@ -77,9 +77,9 @@ fn prices_of(setup: &VenueSetup, zone: &str) -> Vec<TicketPrice> {
     own.map(|price| TicketPrice { zone: String::new(), ..price.clone() }).collect()
 }
 
-impl Venue {
+impl Timetable {
     /// Where another zone still has the old name, prices and gates hold for both names.
-    pub(super) fn setup_with_new_names(
+    pub(crate) fn setup_with_new_names(
         &self,
         id: HallId,
         before: &Hall,
@@ -164,7 +164,7 @@ impl Venue {
     }
 
     /// Prices and gates forget the hall and the zones that only it has. What cannot do without them is a refusal.
-    pub(super) fn setup_without_hall(
+    pub(crate) fn setup_without_hall(
         &self,
         id: HallId,
         hall: &Hall,
