@@ -94,7 +94,7 @@ impl Keyboard {
         let english = ScreenTexts::new(Language::En);
         let mut outcomes = Vec::new();
         for input in inputs {
-            let newest = self.screen.refusal().cloned();
+            let newest = self.screen.overlay.refusal().cloned();
             let mut next = self.screen.reduce(&view, input);
             while let Some(action) = next.take() {
                 match action {
@@ -105,7 +105,7 @@ impl Keyboard {
                     }
                     ScreenEffect::Leave => outcomes.push(KeyOutcome::Left),
                     ScreenEffect::Bell => {
-                        if let Some(refusal) = self.screen.refusal()
+                        if let Some(refusal) = self.screen.overlay.refusal()
                             && Some(refusal) != newest.as_ref()
                         {
                             let text = english.refusal(refusal);

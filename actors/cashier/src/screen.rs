@@ -14,10 +14,10 @@ mod limits;
 mod list;
 mod menu;
 mod orders;
+mod overlay;
 mod page;
 mod payment;
 mod prompt_dialog;
-mod refusals;
 mod return_dialog;
 mod run;
 mod sale;
@@ -29,7 +29,6 @@ mod typing;
 mod variant_choice;
 mod waiting;
 
-use std::collections::VecDeque;
 use std::sync::Arc;
 
 use domain::ids::ItemCode;
@@ -47,7 +46,7 @@ use tui::navigation::by_digit;
 use web::texts::Language;
 
 use super::shop::ShopKeys;
-use prompt_dialog::RepliedPrompt;
+use prompt_dialog::PromptState;
 use tapping::TouchState;
 use typing::{PendingLookup, TypingState};
 
@@ -60,11 +59,11 @@ pub(crate) use limits::UnusualNumber;
 pub use list::{ListChoices, ListDialog, ListPurpose};
 pub use menu::{CashierMenu, MenuRow, rows};
 pub(crate) use orders::OrderChoice;
+pub use overlay::{Overlay, UnreadError};
 pub(crate) use page::{Confirmation, ScreenPage};
 pub use page::{InfoDialog, Notice};
 pub(crate) use payment::exact_amount;
 pub use prompt_dialog::PromptDialog;
-pub use refusals::UnreadError;
 pub use return_dialog::ReturnDialog;
 pub use search::{FOUND_MAX, SearchDialog};
 pub use stage::ScreenStage;
@@ -79,16 +78,15 @@ pub struct Screen {
     pub(crate) language: Language,
     /// Leaving stops the store's server too.
     pub(crate) has_server: bool,
-    pub(crate) page: ScreenPage,
+    pub(crate) overlay: Overlay,
+    pub(crate) prompt: PromptState,
     /// The scroll position of the help, while it is open.
     pub(crate) help: Option<usize>,
     pub(crate) entry: InputLine,
     /// The line selected with the arrow keys; `None` means the last one.
     pub(crate) selected: Option<u32>,
     pub(crate) sign_on: FormDialog,
-    pub(crate) asking: Option<PromptDialog>,
-    pub(crate) refusals: VecDeque<UnreadError>,
-    pub(crate) notice: Option<Notice>,
+
     /// The receipt that was closed last, until the next key.
     pub(crate) closed: Option<Box<Receipt>>,
     pub(crate) waiting_reason: Option<Reason>,
@@ -100,9 +98,7 @@ pub struct Screen {
     pub(crate) touch: TouchState,
     /// It is there while a self-checkout controls the till.
     pub(crate) kiosk: Option<Kiosk>,
-    replied_prompt: Option<RepliedPrompt>,
-    /// The command that caused the prompt.
-    prompted_command: Option<TillCommand>,
+
     /// A command is in flight.
     sent: bool,
     /// The command in flight was typed, not scanned, so its success dismisses earlier refusals.
@@ -133,7 +129,9 @@ impl Screen {
 
     /// Makes a screen with a notice that it was restarted.
     pub fn restarted() -> Screen {
-        Screen { notice: Some(Notice::Plain("screen-restarted")), ..Screen::default() }
+        let mut screen = Screen::default();
+        screen.overlay.notice = Some(Notice::Plain("screen-restarted"));
+        screen
     }
 
     /// Replaces the shop's key bindings, command words and quick keys.
@@ -146,18 +144,13 @@ impl Screen {
         self.trouble = trouble;
     }
 
-    /// Returns the newest unread refusal.
-    pub fn refusal(&self) -> Option<&UnreadError> {
-        self.refusals.back()
-    }
-
-    pub fn refusals_unread(&self) -> usize {
-        self.refusals.len()
+    pub fn overlay(&self) -> &Overlay {
+        &self.overlay
     }
 
     /// Reports that the input queue overflowed.
     pub fn too_fast(&mut self) {
-        self.refuse("too_fast", None);
+        self.overlay.refuse("too_fast", None);
     }
 
     /// Handles one input against the current view.
@@ -176,7 +169,7 @@ impl Screen {
             ScreenInput::Scan(data) => self.burst(view, data),
             ScreenInput::Known(items) => self.looked_up(view, &items),
             ScreenInput::Found { text, items } => {
-                self.found(&text, items);
+                self.overlay.found(&text, items);
                 None
             }
         };
@@ -229,8 +222,8 @@ impl Screen {
         if self.selected.is_some_and(|selected| view.lines.iter().all(|line| line.line != selected)) {
             self.selected = None;
         }
-        if self.page == ScreenPage::Payment && view.lines.is_empty() && view.exchange.is_none() {
-            self.page = ScreenPage::Base;
+        if self.overlay.page == ScreenPage::Payment && view.lines.is_empty() && view.exchange.is_none() {
+            self.overlay.page = ScreenPage::Base;
             self.entry.clear();
         }
         if view.mode != TillMode::WaitingForTerminal {
@@ -239,7 +232,7 @@ impl Screen {
         if view.lines.is_empty() && !self.sent {
             self.touch.delivery = Default::default();
         }
-        self.follow_prompt(view);
+        self.prompt.follow(view, self.sent);
     }
 
     fn pressed(&mut self, view: &TillView, key: KeyEvent) -> Option<ScreenEffect> {
@@ -251,19 +244,19 @@ impl Screen {
             self.stage(view),
             ScreenStage::Payment { .. } | ScreenStage::Ask | ScreenStage::Back | ScreenStage::Report
         );
-        if key.kind == KeyEventKind::Repeat && (confirms || self.asks_yes_or_no() || self.closed.is_some()) {
+        if key.kind == KeyEventKind::Repeat && (confirms || self.prompt.asks_yes_or_no() || self.closed.is_some()) {
             return Some(ScreenEffect::Bell);
         }
 
         // A notice is newer than the refusals and covers them, so Esc uncovers them first.
-        let covered = self.notice.take().is_some() && !self.refusals.is_empty();
+        let covered = self.overlay.notice.take().is_some() && self.overlay.refusal().is_some();
         if key.code == KeyCode::Esc && (covered || self.dismiss()) {
             return None;
         }
         if key.is_control && matches!(key.code, KeyCode::Char('c' | 'q')) {
             self.help = None;
             self.closed = None;
-            return self.turn_to(ScreenPage::Ask(Confirmation::Leave));
+            return self.overlay.turn_to(ScreenPage::Ask(Confirmation::Leave));
         }
         if let Some(from) = self.help {
             self.help = scrolled(from, key.code);
@@ -298,17 +291,28 @@ impl Screen {
         }
     }
 
+    /// Dismisses all refusals; in a script only the newest. False if there were none.
+    fn dismiss(&mut self) -> bool {
+        let had_any = self.overlay.take_refusal().is_some();
+        if !self.scripted {
+            self.overlay.clear_refusals();
+        }
+        had_any
+    }
+
     fn key_on_report(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
-        if matches!(self.page, ScreenPage::Report { report: InfoDialog::Count { .. }, .. }) && count::is_recount(key) {
+        if matches!(self.overlay.page, ScreenPage::Report { report: InfoDialog::Count { .. }, .. })
+            && count::is_recount(key)
+        {
             return self.open(ScreenPage::Count(CountDialog::new(false, &self.shop.cash)));
         }
-        if let Some(row) = by_digit(key.code).filter(|row| *row < self.causes().len()) {
+        if let Some(row) = by_digit(key.code).filter(|row| *row < self.overlay.causes().len()) {
             return self.correct_cause(row);
         }
-        if let ScreenPage::Report { from, .. } = &mut self.page {
+        if let ScreenPage::Report { from, .. } = &mut self.overlay.page {
             match scrolled(*from, key.code) {
                 Some(to) => *from = to,
-                None => self.page = ScreenPage::Base,
+                None => self.overlay.page = ScreenPage::Base,
             }
         }
         None
@@ -319,7 +323,7 @@ impl Screen {
             return self.scan_by_customer(view, data);
         }
         match self.stage(view) {
-            ScreenStage::Stopped => return self.refuse("till_restarting", Some(data)),
+            ScreenStage::Stopped => return self.overlay.refuse("till_restarting", Some(data)),
             ScreenStage::SignOn => return self.scan_on_sign_on(view, data),
             ScreenStage::Asking => return self.scan_on_prompt(data),
             ScreenStage::Form => return self.scan_on_form(data),
@@ -327,35 +331,29 @@ impl Screen {
             ScreenStage::Sale => {}
             // A new item changes the total, so clear the typed amount.
             ScreenStage::Payment { begun: false } => self.entry.clear(),
-            ScreenStage::Report if view.mode == TillMode::Selling => self.page = ScreenPage::Base,
+            ScreenStage::Report if view.mode == TillMode::Selling => self.overlay.page = ScreenPage::Base,
             ScreenStage::Payment { begun: true } | ScreenStage::Terminal { .. } => {
-                return self.refuse("scan_while_paying", Some(data));
+                return self.overlay.refuse("scan_while_paying", Some(data));
             }
-            ScreenStage::Waiting => return self.refuse("scan_while_waiting", Some(data)),
-            ScreenStage::Expired => return self.refuse("shift_expired", Some(data)),
+            ScreenStage::Waiting => return self.overlay.refuse("scan_while_waiting", Some(data)),
+            ScreenStage::Expired => return self.overlay.refuse("shift_expired", Some(data)),
             ScreenStage::Menu
             | ScreenStage::Ask
             | ScreenStage::List
             | ScreenStage::Search
             | ScreenStage::Count
             | ScreenStage::QuickKeys
-            | ScreenStage::Report => return self.refuse("scan_not_here", Some(data)),
+            | ScreenStage::Report => return self.overlay.refuse("scan_not_here", Some(data)),
         }
         self.help = None;
         self.closed = None;
-        self.notice = None;
+        self.overlay.notice = None;
         self.scan_on_sale(data)
     }
 
     fn open(&mut self, page: ScreenPage) -> Option<ScreenEffect> {
         self.entry.clear();
-        self.turn_to(page)
-    }
-
-    /// Unlike `open`, keeps the input line.
-    fn turn_to(&mut self, page: ScreenPage) -> Option<ScreenEffect> {
-        self.page = page;
-        None
+        self.overlay.turn_to(page)
     }
 
     fn open_form(&mut self, kind: FormKind) -> Option<ScreenEffect> {

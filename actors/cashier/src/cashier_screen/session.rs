@@ -281,7 +281,8 @@ impl ScreenSession {
 
     /// Disarms keys that were pressed before anybody could have read the prompt.
     fn queue(&mut self, mut inputs: VecDeque<ScreenInput>, at: Instant) -> io::Result<()> {
-        let unread = self.prompted_at.is_some_and(|prompted| at < prompted + READ_MIN) && self.screen.asks_yes_or_no();
+        let unread =
+            self.prompted_at.is_some_and(|prompted| at < prompted + READ_MIN) && self.screen.prompt.asks_yes_or_no();
         if unread && inputs.iter().any(|input| matches!(input, ScreenInput::Key(_))) {
             disarm(&mut inputs);
             self.bell()?;
@@ -435,7 +436,7 @@ impl ScreenSession {
         let mut state = self.state.borrow_mut();
         state.frames += 1;
         state.inputs_waiting = self.inputs.len();
-        state.refusals_unread = self.screen.refusals_unread();
+        state.refusals_unread = self.screen.overlay.refusals_unread();
         if let Some(since) = self.undrawn_scan_at.take() {
             let took = u64::try_from(since.elapsed().as_micros()).unwrap_or(u64::MAX);
             state.scan_to_line_us_last = took;

@@ -38,13 +38,13 @@ pub(super) fn dialog(
     if let Some(from) = screen.help {
         return Some(help::help(screen, stage, super::frame::keys(screen, view, stage, texts), from, texts));
     }
-    match (stage, &screen.page) {
+    match (stage, &screen.overlay.page) {
         (ScreenStage::Stopped, _) => Some(waiting::stopped(screen, texts)),
         (ScreenStage::SignOn, _) => Some(sign_on(screen, view, texts, now)),
         (ScreenStage::Waiting, _) => Some(waiting::fiscal(screen, view, texts)),
         (ScreenStage::Terminal { lost }, _) => Some(waiting::terminal(screen, view, lost, texts, now)),
         (ScreenStage::Expired, _) => Some(waiting::expired(view, texts)),
-        (ScreenStage::Asking, _) => screen.asking.as_ref().map(|asking| asking::asking(asking, view, texts)),
+        (ScreenStage::Asking, _) => screen.prompt.asking.as_ref().map(|asking| asking::asking(asking, view, texts)),
         (ScreenStage::Menu, ScreenPage::Menu { menu, at }) => Some(self::menu(*menu, *at, view, texts)),
         (ScreenStage::Form, ScreenPage::Form(open)) => Some(form(open, view, texts)),
         (ScreenStage::Ask, ScreenPage::Ask(question)) => Some(confirmation(question, screen, view, texts)),

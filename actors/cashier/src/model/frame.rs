@@ -139,16 +139,16 @@ fn column_heads(texts: &ScreenTexts) -> ReceiptRow {
 }
 
 pub(super) fn message(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> Option<ScreenMessage> {
-    if screen.refusal().is_some() && screen.notice.is_none() {
-        let rows: Vec<String> = screen.visible_refusals().map(|refusal| texts.refusal(refusal)).collect();
-        let way_out = match screen.refusals.len() {
+    if screen.overlay.refusal().is_some() && screen.overlay.notice.is_none() {
+        let rows: Vec<String> = screen.overlay.visible_refusals().map(|refusal| texts.refusal(refusal)).collect();
+        let way_out = match screen.overlay.refusals_unread() {
             1 => texts.tr("way-out"),
             n => texts.tr_with("way-out-of-several", [("n", (n as u64).into())]),
         };
         return Some(ScreenMessage { kind: MessageKind::Refusal, text: rows.join("\n"), way_out });
     }
 
-    let text = match screen.notice {
+    let text = match screen.overlay.notice {
         Some(Notice::Plain(text)) => texts.tr(text),
         Some(Notice::Amount(text, amount)) => texts.tr_with(text, [("amount", texts.money(amount).into())]),
         Some(Notice::Receipt(text, number)) => texts.tr_with(text, [("n", number.into())]),
@@ -325,12 +325,12 @@ fn unsent(view: &TillView, texts: &ScreenTexts, now: DateTime<FixedOffset>) -> S
 }
 
 pub(super) fn keys(screen: &Screen, view: &TillView, stage: ScreenStage, texts: &ScreenTexts) -> Vec<(String, String)> {
-    let fixed: &[(&str, &'static str)] = match (&screen.page, stage) {
+    let fixed: &[(&str, &'static str)] = match (&screen.overlay.page, stage) {
         (ScreenPage::Ask(Confirmation::Number { .. }), _) => &[("*", "key-yes"), ("Esc", "key-no")],
         (ScreenPage::Ask(Confirmation::CloseShift { .. }), _) => {
             &[("Z", "key-close-shift"), ("R", "key-recount"), ("Esc", "key-back")]
         }
-        (_, ScreenStage::Asking) if screen.asks_yes_or_no() => {
+        (_, ScreenStage::Asking) if screen.prompt.asks_yes_or_no() => {
             &[("+", "key-yes"), ("Esc", "key-no"), ("F1", "key-help")]
         }
         (ScreenPage::Back(dialog), ScreenStage::Back) if dialog.refund.is_some() => {

@@ -8,7 +8,6 @@ use messages::v1::view::TillView;
 use tui::input::{CommandFailure, ScreenEffect};
 
 use super::Screen;
-use super::prompt_dialog::RepliedPrompt;
 
 impl Screen {
     /// Handles the answer to the command in flight, with the view that follows it. May lead to another command.
@@ -19,9 +18,9 @@ impl Screen {
         answer: Result<TillReply, CommandFailure>,
     ) -> Option<ScreenEffect> {
         self.sent = false;
-        self.replied_prompt = None;
+        self.prompt.forget_reply();
         let by_digit = std::mem::take(&mut self.typing.by_digit);
-        let original = self.original_command(command);
+        let original = self.prompt.original_command(command);
 
         let has_failed = answer.is_err();
         let effect = match answer {
@@ -33,7 +32,8 @@ impl Screen {
                 None
             }
             Err(CommandFailure::Till(TillError::Asks(prompt))) => {
-                self.on_prompt(view, original.clone(), prompt);
+                self.prompt.note_reply(view, original.clone(), prompt);
+                self.by_hand = false;
                 Some(ScreenEffect::Bell)
             }
             Err(failure) => self.search_typed_name(&original, &failure).or_else(|| {
@@ -56,30 +56,10 @@ impl Screen {
         effect
     }
 
-    /// Returns the command that the till has really run: answering a prompt resumes the command that caused it.
-    fn original_command(&self, command: &TillCommand) -> TillCommand {
-        let answers_prompt =
-            matches!(command, TillCommand::Answer(_) | TillCommand::Approve { .. } | TillCommand::Weigh { .. });
-        match &self.prompted_command {
-            Some(prompted) if answers_prompt => prompted.clone(),
-            _ => command.clone(),
-        }
-    }
-
-    fn on_prompt(&mut self, view: &TillView, command: TillCommand, prompt: TillPrompt) {
-        // If the till prompts again, the form still holds the previous answer.
-        if let Some(form) = self.asking.as_mut().and_then(|asking| asking.form.as_mut()) {
-            form.clear();
-        }
-        self.prompted_command = Some(command);
-        self.replied_prompt = Some(RepliedPrompt { prompt, view_version: view.version });
-        self.by_hand = false;
-    }
-
     /// Forgets the item that the cashier has picked, and returns it as the answer if the open prompt offers it.
     fn take_item_answer(&mut self) -> Option<PromptAnswer> {
         let code = self.chosen_item.take()?;
-        let Some(TillPrompt::Item { items, .. }) = self.open_prompt() else { return None };
+        let Some(TillPrompt::Item { items, .. }) = self.prompt.asked() else { return None };
         let is_offered = items.iter().any(|item| item.code == code);
         is_offered.then_some(PromptAnswer::Item(code))
     }
@@ -87,14 +67,10 @@ impl Screen {
     /// Weighing names the item by its code once more, so the till will ask again which item is meant.
     fn keep_item_for_weighing(&mut self, command: &TillCommand) {
         if let TillCommand::Answer(PromptAnswer::Item(code)) = command
-            && matches!(self.open_prompt(), Some(TillPrompt::Quantity { .. }))
+            && matches!(self.prompt.asked(), Some(TillPrompt::Quantity { .. }))
         {
             self.chosen_item = Some(code.clone());
         }
-    }
-
-    fn open_prompt(&self) -> Option<&TillPrompt> {
-        self.asking.as_ref().map(|asking| &asking.ask)
     }
 }
 

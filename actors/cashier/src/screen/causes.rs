@@ -4,11 +4,13 @@ use domain::drawer::{DrawerCause, DrawerCorrection, DrawerMistake};
 use messages::v1::document::CashKind;
 use tui::input::ScreenEffect;
 
-use super::{Confirmation, CountDialog, DialogFieldKind, FormDialog, FormKind, InfoDialog, Notice, Screen, ScreenPage};
+use super::{
+    Confirmation, CountDialog, DialogFieldKind, FormDialog, FormKind, InfoDialog, Notice, Overlay, Screen, ScreenPage,
+};
 use crate::texts::ScreenTexts;
 use crate::texts::causes::{cause_receipts, cause_sentence};
 
-impl Screen {
+impl Overlay {
     /// Returns the causes that are on the screen.
     pub(super) fn causes(&self) -> &[DrawerCause] {
         match &self.page {
@@ -18,12 +20,20 @@ impl Screen {
         }
     }
 
+    /// Turns the question to another of the receipts that fit the difference. Returns false if there is no such row.
+    pub(super) fn choose_retendered(&mut self, row: usize) -> bool {
+        let ScreenPage::Ask(Confirmation::Retender { receipt, others, .. }) = &mut self.page else { return false };
+        others.get_mut(row).map(|other| std::mem::swap(receipt, other)).is_some()
+    }
+}
+
+impl Screen {
     pub(super) fn correct_cause(&mut self, row: usize) -> Option<ScreenEffect> {
-        let cause = self.causes().get(row)?.clone();
-        let is_closing = matches!(self.page, ScreenPage::Ask(_));
+        let cause = self.overlay.causes().get(row)?.clone();
+        let is_closing = matches!(self.overlay.page, ScreenPage::Ask(_));
         match cause.correction {
             None => {
-                self.notice = Some(Notice::Plain("cause-no-correction"));
+                self.overlay.notice = Some(Notice::Plain("cause-no-correction"));
                 None
             }
             Some(DrawerCorrection::Recount) => {
@@ -46,15 +56,9 @@ impl Screen {
                 let reason = [Some(cause_sentence(&cause, &texts)), cause_receipts(&cause, &texts)];
                 form.fill(DialogFieldKind::Reason, &Vec::from_iter(reason.into_iter().flatten()).join(". "));
                 form.go_to(DialogFieldKind::Reason);
-                self.notice = Some(Notice::Plain("cause-books-only"));
+                self.overlay.notice = Some(Notice::Plain("cause-books-only"));
                 self.open(ScreenPage::Form(form))
             }
         }
-    }
-
-    /// Turns the question to another of the receipts that fit the difference. Returns false if there is no such row.
-    pub(super) fn choose_retendered(&mut self, row: usize) -> bool {
-        let ScreenPage::Ask(Confirmation::Retender { receipt, others, .. }) = &mut self.page else { return false };
-        others.get_mut(row).map(|other| std::mem::swap(receipt, other)).is_some()
     }
 }

@@ -65,7 +65,7 @@ pub(super) fn is_recount(key: KeyEvent) -> bool {
 
 impl Screen {
     pub(super) fn key_on_count(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
-        let ScreenPage::Count(count) = &mut self.page else { return None };
+        let ScreenPage::Count(count) = &mut self.overlay.page else { return None };
         if let Some(to) = moved(count.at, count.pieces.len() + 1, key.code) {
             count.at = to;
             return None;
@@ -78,7 +78,7 @@ impl Screen {
         match key.code {
             KeyCode::Esc if !field.is_empty() => field.clear(),
             KeyCode::Esc if at > 0 => count.at = 0,
-            KeyCode::Esc => self.page = ScreenPage::Base,
+            KeyCode::Esc => self.overlay.page = ScreenPage::Base,
             KeyCode::Backspace => field.erase(),
             // Go to the total, so that the cashier checks it before it is sent.
             KeyCode::Char('+') | KeyCode::F(12) if at > 0 => count.at = 0,
@@ -95,13 +95,13 @@ impl Screen {
     }
 
     fn send_count(&mut self) -> Option<ScreenEffect> {
-        let ScreenPage::Count(count) = &mut self.page else { return None };
+        let ScreenPage::Count(count) = &mut self.overlay.page else { return None };
         if count.sum.is_empty() && !count.by_pieces() {
             return Some(ScreenEffect::Bell);
         }
         let Some(counted) = count.counted() else {
             count.sum.clear();
-            return self.refuse("bad_amount", None);
+            return self.overlay.refuse("bad_amount", None);
         };
         // A cashier sees what differs before the shift is closed.
         let command = if count.closing && self.scripted {

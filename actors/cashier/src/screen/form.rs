@@ -267,27 +267,27 @@ fn accepts_char(kind: DialogFieldKind, c: char) -> bool {
 
 impl Screen {
     pub(super) fn key_on_form(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
-        let ScreenPage::Form(form) = &mut self.page else { return None };
+        let ScreenPage::Form(form) = &mut self.overlay.page else { return None };
         form.date_order = self.date_order;
         let is_part_of_payment =
             matches!(form.kind, FormKind::Gift { .. } | FormKind::Burn | FormKind::Buyer { is_on_payment: true });
         let empty = form.fields.get(form.at).is_none_or(|field| field.value.is_empty());
         let step = if key.code == KeyCode::Esc && empty && !self.scripted { FormStep::Leave } else { form.key(key) };
         if matches!(step, FormStep::Leave) {
-            self.page = if is_part_of_payment { ScreenPage::Payment } else { ScreenPage::Base };
+            self.overlay.page = if is_part_of_payment { ScreenPage::Payment } else { ScreenPage::Base };
         }
         self.apply_form_step(step)
     }
 
     /// Codes of goods, receipts and cards may be scanned where they are asked for; money and reasons may not.
     pub(super) fn scan_on_form(&mut self, data: String) -> Option<ScreenEffect> {
-        let ScreenPage::Form(form) = &mut self.page else { return None };
+        let ScreenPage::Form(form) = &mut self.overlay.page else { return None };
         let Some(field) = form.fields.get_mut(form.at).filter(|field| field.kind == DialogFieldKind::Code) else {
             if let (FormKind::Gift { .. } | FormKind::Exempt, Some(field)) = (form.kind, form.fields.first_mut()) {
                 field.value.set(&data);
                 return None;
             }
-            return self.refuse("scan_not_here", Some(data));
+            return self.overlay.refuse("scan_not_here", Some(data));
         };
         // All that a scan leaves in the field is a quantity for it: `3*`.
         field.value.set(&format!("{}{data}", field.value.as_str()));
@@ -299,7 +299,7 @@ impl Screen {
     pub(super) fn key_on_sign_on(&mut self, view: &TillView, key: KeyEvent) -> Option<ScreenEffect> {
         // The menu must work without a shift, for training and for reading receipts.
         if key.code == KeyCode::F(9) && view.mode != TillMode::Locked {
-            return self.open_menu();
+            return self.overlay.open_menu();
         }
         if view.mode == TillMode::Locked && !self.scripted && matches!(key.code, KeyCode::Up | KeyCode::Esc) {
             // ↑ switches the operator. Esc returns to the masked PIN field.
@@ -318,7 +318,7 @@ impl Screen {
         }
         let field = self.sign_on.fields.get_mut(self.sign_on.at)?;
         if field.kind != DialogFieldKind::Operator {
-            return self.refuse("scan_not_here", Some(data));
+            return self.overlay.refuse("scan_not_here", Some(data));
         }
         field.value.set(&data);
         self.sign_on.go_to(DialogFieldKind::Pin);
@@ -329,7 +329,7 @@ impl Screen {
         match step {
             FormStep::Stay | FormStep::Leave => None,
             FormStep::Bell => Some(ScreenEffect::Bell),
-            FormStep::Invalid(code) => self.refuse(code, None),
+            FormStep::Invalid(code) => self.overlay.refuse(code, None),
             FormStep::Done(command) => command.and_then(|command| self.send_by_hand(command)),
         }
     }

@@ -14,7 +14,7 @@ use crate::texts::ScreenTexts;
 
 impl ScreenHost for Screen {
     fn takes_items(&self, till: &TillView) -> bool {
-        self.is_on_receipt(till) && self.help.is_none() && self.refusal().is_none()
+        self.is_on_receipt(till) && self.help.is_none() && self.overlay.refusal().is_none()
     }
 
     fn is_on_receipt(&self, till: &TillView) -> bool {
@@ -22,7 +22,7 @@ impl ScreenHost for Screen {
     }
 
     fn is_on_payment(&self, till: &TillView) -> bool {
-        self.page == ScreenPage::Payment || matches!(self.stage(till), ScreenStage::Payment { .. })
+        self.overlay.page == ScreenPage::Payment || matches!(self.stage(till), ScreenStage::Payment { .. })
     }
 
     fn shows_change(&self) -> bool {
@@ -35,12 +35,12 @@ impl ScreenHost for Screen {
 
     fn clear_notices(&mut self) {
         self.closed = None;
-        self.notice = None;
+        self.overlay.notice = None;
         self.restored_read = true;
     }
 
     fn open_payment(&mut self) {
-        self.page = ScreenPage::Payment;
+        self.overlay.page = ScreenPage::Payment;
     }
 
     fn is_touched(&self) -> bool {
@@ -57,12 +57,12 @@ impl ScreenHost for Screen {
     }
 
     fn returned_sale(&self) -> Option<&Receipt> {
-        let ScreenPage::Back(dialog) = &self.page else { return None };
+        let ScreenPage::Back(dialog) = &self.overlay.page else { return None };
         Some(&dialog.found.receipt)
     }
 
     fn pick_for_return(&mut self, lines: &[ReturnLine]) -> bool {
-        let ScreenPage::Back(dialog) = &mut self.page else { return false };
+        let ScreenPage::Back(dialog) = &mut self.overlay.page else { return false };
         dialog.pick(lines)
     }
 

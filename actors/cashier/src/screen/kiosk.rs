@@ -134,7 +134,7 @@ impl Screen {
             ScreenStage::Terminal { lost: false } => KioskStage::Paying,
             ScreenStage::Waiting if self.sent => KioskStage::Paying,
             ScreenStage::Terminal { lost: true } | ScreenStage::Waiting => KioskStage::Stuck,
-            ScreenStage::Asking if self.asking.as_ref().is_some_and(|asking| is_for_customer(&asking.ask)) => {
+            ScreenStage::Asking if self.prompt.asking.as_ref().is_some_and(|asking| is_for_customer(&asking.ask)) => {
                 KioskStage::Asking
             }
             ScreenStage::Asking if !self.sent => KioskStage::Stuck,
@@ -177,7 +177,7 @@ impl Screen {
         match self.customer_stage(kiosk, view) {
             KioskStage::Closed | KioskStage::Stuck => self.look_up(data.clone(), PendingLookup::Badge(data)),
             KioskStage::Asking => self.scan_on_prompt(data),
-            KioskStage::Paying => self.refuse("scan_while_paying", Some(data)),
+            KioskStage::Paying => self.overlay.refuse("scan_while_paying", Some(data)),
             _ => {
                 if self.closed.is_some() {
                     self.greet_next_customer();
@@ -268,7 +268,7 @@ impl Screen {
             *kiosk = Kiosk { is_staffed, language: kiosk.language, ..Kiosk::default() };
             self.closed = None;
             if task == AttendantTask::RefuseAge {
-                self.refuse("too_young", None);
+                self.overlay.refuse("too_young", None);
             }
         } else if reply.receipt.is_some() {
             self.show_closed(reply);
@@ -279,7 +279,7 @@ impl Screen {
     pub(super) fn after_customer_answer(&mut self, command: &TillCommand, has_failed: bool) -> Option<TillCommand> {
         let kiosk = self.kiosk.as_mut().filter(|kiosk| !kiosk.is_staffed)?;
         kiosk.idle_seconds = 0;
-        if self.asking.as_ref().is_some_and(|asking| !is_for_customer(&asking.ask))
+        if self.prompt.asking.as_ref().is_some_and(|asking| !is_for_customer(&asking.ask))
             && has_failed
             && *command != TillCommand::Decline
         {
@@ -288,7 +288,7 @@ impl Screen {
         }
         match command {
             TillCommand::SelfService(SelfServiceCommand::Attend { .. }) if has_failed => {
-                kiosk.attendant_refusal = self.refusals.pop_back();
+                kiosk.attendant_refusal = self.overlay.take_refusal();
                 kiosk.form.iter_mut().for_each(FormDialog::clear);
             }
             TillCommand::SelfService(SelfServiceCommand::Abandon) if has_failed => {

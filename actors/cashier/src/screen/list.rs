@@ -55,7 +55,7 @@ impl Screen {
     }
 
     pub(super) fn key_on_list(&mut self, view: &TillView, key: KeyEvent) -> Option<ScreenEffect> {
-        let ScreenPage::List(list) = &mut self.page else { return None };
+        let ScreenPage::List(list) = &mut self.overlay.page else { return None };
         let count = match &list.choices {
             ListChoices::Parked(parked) => parked.len(),
             ListChoices::Receipts { receipts, .. } => receipts.len(),
@@ -69,7 +69,7 @@ impl Screen {
         }
 
         let row = match key.code {
-            KeyCode::Esc => return self.turn_to(ScreenPage::Base),
+            KeyCode::Esc => return self.overlay.turn_to(ScreenPage::Base),
             KeyCode::Enter => list.at,
             code => match by_digit(code).filter(|row| *row < count) {
                 Some(row) => row,
@@ -81,12 +81,12 @@ impl Screen {
             ListChoices::Parked(parked) => {
                 let parked = parked.into_iter().nth(row)?;
                 self.typing.parked_name = parked.name;
-                self.page = ScreenPage::Base;
+                self.overlay.page = ScreenPage::Base;
                 self.send_by_hand(TillCommand::Recall { parked: Some(parked.uid) })
             }
             ListChoices::Receipts { receipts, purpose } => {
                 let receipt = Box::new(receipts.into_iter().nth(row)?);
-                self.page = ScreenPage::Base;
+                self.overlay.page = ScreenPage::Base;
                 match purpose {
                     ListPurpose::Read => {
                         self.open(ScreenPage::Report { report: InfoDialog::Receipt(receipt), from: 0 })
@@ -110,7 +110,7 @@ impl Screen {
                     list.at = row;
                     return None;
                 }
-                self.page = ScreenPage::Base;
+                self.overlay.page = ScreenPage::Base;
                 line.and_then(|line| self.send_by_hand(TillCommand::TakeOut { line }))
             }
         }

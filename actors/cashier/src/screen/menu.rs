@@ -11,7 +11,7 @@ use tui::key::{KeyCode, KeyEvent};
 use tui::navigation::by_digit;
 
 use super::count::is_recount;
-use super::{Confirmation, CountDialog, FormDialog, FormKind, Screen, ScreenPage};
+use super::{Confirmation, CountDialog, FormDialog, FormKind, Overlay, Screen, ScreenPage};
 use crate::actions::{self, ActionScope, CashierAction};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -138,22 +138,26 @@ pub fn rows(menu: CashierMenu, view: &TillView) -> Vec<MenuRow> {
     rows.iter().filter(is_offered).copied().collect()
 }
 
-impl Screen {
+impl Overlay {
     pub(super) fn open_menu(&mut self) -> Option<ScreenEffect> {
         self.turn_to(ScreenPage::Menu { menu: CashierMenu::Cashier, at: 0 })
     }
+}
 
+impl Screen {
     pub(super) fn key_on_menu(&mut self, view: &TillView, key: KeyEvent) -> Option<ScreenEffect> {
-        let ScreenPage::Menu { menu, at } = self.page else { return None };
+        let ScreenPage::Menu { menu, at } = self.overlay.page else { return None };
         let rows = rows(menu, view);
         match key.code {
             KeyCode::Esc | KeyCode::F(9) => {
                 let returns_to_main = matches!(menu, CashierMenu::CashIn | CashierMenu::CashOut | CashierMenu::Away)
                     && key.code == KeyCode::Esc;
-                if returns_to_main { self.open_menu() } else { self.turn_to(ScreenPage::Base) }
+                if returns_to_main { self.overlay.open_menu() } else { self.overlay.turn_to(ScreenPage::Base) }
             }
-            KeyCode::Up => self.turn_to(ScreenPage::Menu { menu, at: at.checked_sub(1).unwrap_or(rows.len() - 1) }),
-            KeyCode::Down => self.turn_to(ScreenPage::Menu { menu, at: (at + 1) % rows.len() }),
+            KeyCode::Up => {
+                self.overlay.turn_to(ScreenPage::Menu { menu, at: at.checked_sub(1).unwrap_or(rows.len() - 1) })
+            }
+            KeyCode::Down => self.overlay.turn_to(ScreenPage::Menu { menu, at: (at + 1) % rows.len() }),
             KeyCode::Enter => rows.get(at).and_then(|row| self.pick(view, row.pick)),
             KeyCode::Char(c) => match rows.iter().find(|row| row.digit == c) {
                 Some(row) => self.pick(view, row.pick),
@@ -166,18 +170,18 @@ impl Screen {
     fn pick(&mut self, view: &TillView, pick: MenuAction) -> Option<ScreenEffect> {
         match pick {
             MenuAction::Act(act) => {
-                self.page = ScreenPage::Base;
+                self.overlay.page = ScreenPage::Base;
                 self.act(view, act, None)
             }
             MenuAction::Form(FormKind::PlaceOrder(_)) if view.lines.iter().all(|line| line.voided) => {
-                self.page = ScreenPage::Base;
-                self.refuse("order_without_goods", None)
+                self.overlay.page = ScreenPage::Base;
+                self.overlay.refuse("order_without_goods", None)
             }
             MenuAction::Form(kind) => self.open_form(kind),
             MenuAction::LineDiscount { .. } | MenuAction::LinePrice => {
                 let Some(line) = self.current_line(view).map(|line| line.line) else {
-                    self.page = ScreenPage::Base;
-                    return self.refuse("no_line", None);
+                    self.overlay.page = ScreenPage::Base;
+                    return self.overlay.refuse("no_line", None);
                 };
                 self.open_form(match pick {
                     MenuAction::LineDiscount { percent } => FormKind::Discount { line: Some(line), percent },
@@ -190,24 +194,24 @@ impl Screen {
             }
             MenuAction::Exemption if view.tax.exemption.is_none() => self.open_form(FormKind::Exempt),
             MenuAction::Exemption => {
-                self.page = ScreenPage::Base;
+                self.overlay.page = ScreenPage::Base;
                 self.send_by_hand(TillCommand::Exempt { reason: None })
             }
             MenuAction::CancelExchange => self.open(ScreenPage::Ask(Confirmation::CancelExchange)),
             MenuAction::NoReceipt => {
-                self.page = ScreenPage::Base;
+                self.overlay.page = ScreenPage::Base;
                 self.send_by_hand(TillCommand::ToggleReturn)
             }
         }
     }
 
     pub(super) fn key_on_question(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
-        let ScreenPage::Ask(question) = &self.page else { return None };
+        let ScreenPage::Ask(question) = &self.overlay.page else { return None };
         let question = question.clone();
-        if let Some(row) = by_digit(key.code).filter(|row| *row < self.causes().len()) {
+        if let Some(row) = by_digit(key.code).filter(|row| *row < self.overlay.causes().len()) {
             return self.correct_cause(row);
         }
-        if by_digit(key.code).is_some_and(|row| self.choose_retendered(row)) {
+        if by_digit(key.code).is_some_and(|row| self.overlay.choose_retendered(row)) {
             return None;
         }
         let tender = match self.shop.act_of(&key, ActionScope::Payment) {
@@ -230,10 +234,10 @@ impl Screen {
             return Some(ScreenEffect::Bell);
         }
 
-        self.page = ScreenPage::Base;
+        self.overlay.page = ScreenPage::Base;
         match question {
             Confirmation::Number { command, behind, .. } => {
-                self.page = *behind;
+                self.overlay.page = *behind;
                 self.confirmed = is_confirmed;
                 if !is_confirmed {
                     self.type_number_again();
@@ -268,7 +272,7 @@ impl Screen {
     pub(super) fn discount_form(&mut self, line: Option<u32>, percent: &str) -> Option<ScreenEffect> {
         let mut form = FormDialog::prefilled(FormKind::Discount { line, percent: true }, percent);
         if tui::entry::hundredths(percent).is_none() {
-            return self.refuse("bad_percent", None);
+            return self.overlay.refuse("bad_percent", None);
         }
         form.at = 1;
         self.open(ScreenPage::Form(form))

@@ -5,7 +5,9 @@ use messages::v1::orders::{CollectedGoods, CustomerOrderCommand};
 use messages::v1::till::{Printout, TillCommand, TillReply};
 use tui::input::ScreenEffect;
 
-use super::{Confirmation, FormDialog, FormKind, InfoDialog, ListChoices, ListDialog, Notice, Screen, ScreenPage};
+use super::{
+    Confirmation, FormDialog, FormKind, InfoDialog, ListChoices, ListDialog, Notice, Overlay, Screen, ScreenPage,
+};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum OrderChoice {
@@ -50,35 +52,8 @@ impl OrderChoice {
     }
 }
 
-impl Screen {
-    pub(super) fn choose_for_order(
-        &mut self,
-        order: CustomerOrderSummary,
-        choice: OrderChoice,
-    ) -> Option<ScreenEffect> {
-        let number = order.number.clone();
-        let command = match choice {
-            OrderChoice::CollectAll => CustomerOrderCommand::Collect { number, goods: CollectedGoods::All },
-            OrderChoice::CollectPart | OrderChoice::SpendDeposit => {
-                CustomerOrderCommand::Collect { number, goods: CollectedGoods::Scanned }
-            }
-            OrderChoice::Print => CustomerOrderCommand::Print { number },
-            OrderChoice::Cancel => return self.open(ScreenPage::Ask(Confirmation::CancelOrder(Box::new(order)))),
-            OrderChoice::TakeDeposit => {
-                return self
-                    .open(ScreenPage::Form(FormDialog { subject: number, ..FormDialog::new(FormKind::Deposit) }));
-            }
-            OrderChoice::RefundDeposit => {
-                let form = FormDialog::prefilled(FormKind::RefundDeposit, &order.deposit.to_string());
-                return self.open(ScreenPage::Form(FormDialog { subject: number, ..form }));
-            }
-        };
-        self.page = ScreenPage::Base;
-        self.send_by_hand(TillCommand::Order(command))
-    }
-
+impl Overlay {
     pub(super) fn show_order_result(&mut self, command: &CustomerOrderCommand, reply: TillReply) {
-        self.selected = None;
         let order = reply.order.map(|order| ScreenPage::List(ListDialog::of(ListChoices::Order(order))));
         let matches = reply.orders.map(|orders| ScreenPage::List(ListDialog::of(ListChoices::Orders(orders))));
         self.page = match command {
@@ -103,5 +78,33 @@ impl Screen {
             CustomerOrderCommand::Print { .. } => Some(Notice::Plain("done-order-printed")),
             _ => None,
         };
+    }
+}
+
+impl Screen {
+    pub(super) fn choose_for_order(
+        &mut self,
+        order: CustomerOrderSummary,
+        choice: OrderChoice,
+    ) -> Option<ScreenEffect> {
+        let number = order.number.clone();
+        let command = match choice {
+            OrderChoice::CollectAll => CustomerOrderCommand::Collect { number, goods: CollectedGoods::All },
+            OrderChoice::CollectPart | OrderChoice::SpendDeposit => {
+                CustomerOrderCommand::Collect { number, goods: CollectedGoods::Scanned }
+            }
+            OrderChoice::Print => CustomerOrderCommand::Print { number },
+            OrderChoice::Cancel => return self.open(ScreenPage::Ask(Confirmation::CancelOrder(Box::new(order)))),
+            OrderChoice::TakeDeposit => {
+                return self
+                    .open(ScreenPage::Form(FormDialog { subject: number, ..FormDialog::new(FormKind::Deposit) }));
+            }
+            OrderChoice::RefundDeposit => {
+                let form = FormDialog::prefilled(FormKind::RefundDeposit, &order.deposit.to_string());
+                return self.open(ScreenPage::Form(FormDialog { subject: number, ..form }));
+            }
+        };
+        self.overlay.page = ScreenPage::Base;
+        self.send_by_hand(TillCommand::Order(command))
     }
 }

@@ -21,8 +21,10 @@ pub(crate) fn exact_amount(view: &TillView, tender: TenderKind) -> Money {
 impl Screen {
     pub(super) fn key_on_payment(&mut self, view: &TillView, key: KeyEvent, begun: bool) -> Option<ScreenEffect> {
         match self.shop.act_of(&key, ActionScope::Payment) {
-            Some(CashierAction::ToReceipt) if begun => return self.refuse("payment_begun", None),
-            Some(CashierAction::Clear) if self.entry.is_empty() && begun => return self.refuse("payment_begun", None),
+            Some(CashierAction::ToReceipt) if begun => return self.overlay.refuse("payment_begun", None),
+            Some(CashierAction::Clear) if self.entry.is_empty() && begun => {
+                return self.overlay.refuse("payment_begun", None);
+            }
             Some(CashierAction::Clear) if self.entry.is_empty() => {
                 return self.act(view, CashierAction::ToReceipt, None);
             }
@@ -50,7 +52,7 @@ impl Screen {
     fn entered_on_payment(&mut self, view: &TillView, begun: bool) -> Option<ScreenEffect> {
         let typed = self.entry.take();
         match self.shop.command_word(&typed, ActionScope::Payment) {
-            Some(word) if word.act == CashierAction::ToReceipt && begun => self.refuse("payment_begun", None),
+            Some(word) if word.act == CashierAction::ToReceipt && begun => self.overlay.refuse("payment_begun", None),
             Some(word) => self.act(view, word.act, Some(word)),
             None => self.pay(view, TenderKind::Cash, &typed),
         }
@@ -59,7 +61,7 @@ impl Screen {
     /// Redeems the typed number of points, or opens a form that suggests the maximum.
     pub(super) fn burn(&mut self, view: &TillView, typed: &str) -> Option<ScreenEffect> {
         self.entry.clear();
-        let Some(account) = &view.account else { return self.refuse("no_customer", None) };
+        let Some(account) = &view.account else { return self.overlay.refuse("no_customer", None) };
         if typed.is_empty() {
             let points_max = account.points_max;
             let proposed = if points_max.is_positive() { points_max.to_string() } else { String::new() };
@@ -67,7 +69,7 @@ impl Screen {
         }
         match entry::amount(typed) {
             Some(points) => self.send_by_hand(TillCommand::Burn { points: Some(points) }),
-            None => self.refuse("bad_amount", None),
+            None => self.overlay.refuse("bad_amount", None),
         }
     }
 
@@ -84,9 +86,9 @@ impl Screen {
         self.entry.clear();
         match entry::amount(typed) {
             Some(amount) => self.send_by_hand(TillCommand::Tip { amount }),
-            None if !typed.is_empty() => self.refuse("bad_amount", None),
+            None if !typed.is_empty() => self.overlay.refuse("bad_amount", None),
             None if view.tip.is_some() => self.send_by_hand(TillCommand::Tip { amount: Money::ZERO }),
-            None => self.refuse("no_tip_typed", None),
+            None => self.overlay.refuse("no_tip_typed", None),
         }
     }
 
@@ -95,7 +97,7 @@ impl Screen {
         self.entry.clear();
         match entry::amount(typed).filter(|cash| cash.is_positive()) {
             Some(cash) => self.send_by_hand(TillCommand::ChangeToPoints { cash }),
-            None => self.refuse("bad_amount", None),
+            None => self.overlay.refuse("bad_amount", None),
         }
     }
 
@@ -110,7 +112,7 @@ impl Screen {
             Some(amount) if amount.is_positive() || view.due == Money::ZERO => {
                 self.send_by_hand(TillCommand::Pay { tender, amount, number: None })
             }
-            _ => self.refuse("bad_amount", None),
+            _ => self.overlay.refuse("bad_amount", None),
         }
     }
 }

@@ -15,9 +15,9 @@ use super::{DialogFieldKind, FormDialog, FormKind, ItemQuestion, Screen};
 
 /// This prompt came in the reply to a command. A view that is newer than `view_version` overrides it.
 #[derive(Clone, Debug)]
-pub(super) struct RepliedPrompt {
-    pub(super) prompt: TillPrompt,
-    pub(super) view_version: u64,
+struct RepliedPrompt {
+    prompt: TillPrompt,
+    view_version: u64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,9 +49,17 @@ impl PromptDialog {
     }
 }
 
-impl Screen {
+/// The question that the till has asked, and the command that has led to it.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct PromptState {
+    pub(crate) asking: Option<PromptDialog>,
+    replied_prompt: Option<RepliedPrompt>,
+    prompted_command: Option<TillCommand>,
+}
+
+impl PromptState {
     /// Takes the current prompt from the view, or from an answer that is newer than the view.
-    pub(super) fn follow_prompt(&mut self, view: &TillView) {
+    pub(super) fn follow(&mut self, view: &TillView, is_command_sent: bool) {
         if self.replied_prompt.as_ref().is_some_and(|replied| view.version > replied.view_version) {
             self.replied_prompt = None;
         }
@@ -62,7 +70,7 @@ impl Screen {
             self.asking = prompt.cloned().map(PromptDialog::new);
         }
         // The view can lose the prompt before the reply comes, and the reply belongs to the command that prompted.
-        if self.asking.is_none() && !self.sent {
+        if self.asking.is_none() && !is_command_sent {
             self.prompted_command = None;
         }
     }
@@ -73,8 +81,42 @@ impl Screen {
             .is_some_and(|asking| matches!(asking.ask, TillPrompt::Age { .. } | TillPrompt::Clock { .. }))
     }
 
+    /// Returns the command that the till has really run: answering a prompt resumes the command that caused it.
+    pub(super) fn original_command(&self, command: &TillCommand) -> TillCommand {
+        let answers_prompt =
+            matches!(command, TillCommand::Answer(_) | TillCommand::Approve { .. } | TillCommand::Weigh { .. });
+        match &self.prompted_command {
+            Some(prompted) if answers_prompt => prompted.clone(),
+            _ => command.clone(),
+        }
+    }
+
+    pub(super) fn asked(&self) -> Option<&TillPrompt> {
+        self.asking.as_ref().map(|asking| &asking.ask)
+    }
+
+    /// The till has answered `command` with a prompt.
+    pub(super) fn note_reply(&mut self, view: &TillView, command: TillCommand, prompt: TillPrompt) {
+        // If the till prompts again, the form still holds the previous answer.
+        if let Some(form) = self.asking.as_mut().and_then(|asking| asking.form.as_mut()) {
+            form.clear();
+        }
+        self.prompted_command = Some(command);
+        self.replied_prompt = Some(RepliedPrompt { prompt, view_version: view.version });
+    }
+
+    pub(super) fn forget_reply(&mut self) {
+        self.replied_prompt = None;
+    }
+
+    pub(super) fn forget_command(&mut self) {
+        self.prompted_command = None;
+    }
+}
+
+impl Screen {
     pub(super) fn key_on_prompt(&mut self, view: &TillView, key: KeyEvent) -> Option<ScreenEffect> {
-        let asking = self.asking.as_mut()?;
+        let asking = self.prompt.asking.as_mut()?;
         if let TillPrompt::Item { items, .. } = &asking.ask {
             let rows = ItemQuestion::after(items, &asking.option_values).rows;
             return match (key.code, asking.at.and_then(|at| rows.get(at))) {
@@ -124,7 +166,7 @@ impl Screen {
 
     /// A scan is accepted only where the prompt expects one.
     pub(super) fn scan_on_prompt(&mut self, data: String) -> Option<ScreenEffect> {
-        match &mut self.asking {
+        match &mut self.prompt.asking {
             Some(PromptDialog { ask: TillPrompt::Mark { .. }, .. }) => {
                 self.send_scanned(TillCommand::Answer(PromptAnswer::Mark(data)))
             }
@@ -140,7 +182,7 @@ impl Screen {
             Some(PromptDialog { ask: TillPrompt::Approval { .. }, .. }) => {
                 self.look_up(data.clone(), PendingLookup::Badge(data))
             }
-            _ => self.refuse("scan_while_asked", Some(data)),
+            _ => self.overlay.refuse("scan_while_asked", Some(data)),
         }
     }
 
@@ -149,7 +191,7 @@ impl Screen {
         let operator = OperatorNumber(data);
         let pin = String::new();
         let serves_customer = self.serves_customer();
-        self.send_scanned(match self.asking {
+        self.send_scanned(match self.prompt.asking {
             _ if serves_customer => {
                 TillCommand::SelfService(SelfServiceCommand::Attend { operator, pin, task: AttendantTask::TakeOver })
             }
@@ -160,18 +202,18 @@ impl Screen {
 
     /// Answers a weight prompt from the scale; a typed quantity is the tare.
     fn weigh_for_prompt(&mut self, view: &TillView) -> Option<ScreenEffect> {
-        let typed = self.asking.as_ref()?.form.as_ref()?.text(DialogFieldKind::Quantity);
+        let typed = self.prompt.asking.as_ref()?.form.as_ref()?.text(DialogFieldKind::Quantity);
         let tare: Option<Quantity> = entry::quantity(&typed);
         if tare.is_none() && !typed.is_empty() {
-            return self.refuse("bad_quantity", None);
+            return self.overlay.refuse("bad_quantity", None);
         }
-        let data = match &self.prompted_command {
+        let data = match &self.prompt.prompted_command {
             Some(TillCommand::Scan { data, .. }) => Some(data.clone()),
             _ => view.lines.iter().rfind(|line| !line.voided).map(|line| line.code.0.clone()),
         };
         match data {
             Some(data) => self.send_by_hand(TillCommand::Weigh { data, tare }),
-            None => self.refuse("code_before_slash", None),
+            None => self.overlay.refuse("code_before_slash", None),
         }
     }
 
@@ -181,8 +223,8 @@ impl Screen {
             ParsedInput::Code { data, quantity } if !data.is_empty() => {
                 self.send_by_hand(TillCommand::Weigh { data, tare: quantity })
             }
-            ParsedInput::BadQuantity => self.refuse("bad_quantity", None),
-            _ => self.refuse("code_before_slash", None),
+            ParsedInput::BadQuantity => self.overlay.refuse("bad_quantity", None),
+            _ => self.overlay.refuse("code_before_slash", None),
         }
     }
 }

@@ -9,7 +9,7 @@ use tui::key::{KeyCode, KeyEvent};
 use tui::key_names;
 use tui::navigation::moved;
 
-use super::{Screen, ScreenPage};
+use super::{Overlay, Screen, ScreenPage};
 use crate::actions;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -65,14 +65,32 @@ impl ReturnDialog {
     }
 }
 
+impl Overlay {
+    /// Enter alone takes all that is left of the line.
+    fn take_back_line(&mut self) -> Option<ScreenEffect> {
+        let ScreenPage::Back(dialog) = &mut self.page else { return None };
+        let last = dialog.lines.len().saturating_sub(1);
+        let typed = dialog.entry.take();
+        let line = dialog.lines.get_mut(dialog.at)?;
+        let wanted = if typed.is_empty() { Some(line.left) } else { entry::quantity(&typed) };
+        match wanted {
+            None => return self.refuse("bad_quantity", None),
+            Some(quantity) if quantity > line.left => return self.refuse("return_too_much", None),
+            Some(quantity) => line.taken = quantity,
+        }
+        dialog.at = (dialog.at + 1).min(last);
+        None
+    }
+}
+
 impl Screen {
     pub(super) fn scan_on_return(&mut self, data: String) -> Option<ScreenEffect> {
-        let ScreenPage::Back(dialog) = &self.page else { return None };
+        let ScreenPage::Back(dialog) = &self.overlay.page else { return None };
         self.send_scanned(TillCommand::PickReturn { of: dialog.found.receipt.uid, data })
     }
 
     pub(super) fn key_on_return(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
-        let ScreenPage::Back(dialog) = &mut self.page else { return None };
+        let ScreenPage::Back(dialog) = &mut self.overlay.page else { return None };
         let of = dialog.found.receipt.uid;
         let lines = dialog.chosen();
         if key.code == KeyCode::F(8) && !lines.is_empty() && dialog.entry.is_empty() {
@@ -96,7 +114,7 @@ impl Screen {
         }
         match key.code {
             KeyCode::Esc if !dialog.entry.is_empty() => dialog.entry.clear(),
-            KeyCode::Esc => self.page = ScreenPage::Base,
+            KeyCode::Esc => self.overlay.page = ScreenPage::Base,
             KeyCode::Backspace => dialog.entry.erase(),
             KeyCode::Char('*') => {
                 for line in &mut dialog.lines {
@@ -110,39 +128,23 @@ impl Screen {
             }
             KeyCode::Char('+') | KeyCode::F(8 | 12) => {
                 if !dialog.entry.is_empty() {
-                    return self.refuse("finish_entry_first", None);
+                    return self.overlay.refuse("finish_entry_first", None);
                 }
                 if lines.is_empty() {
-                    return self.refuse("nothing_chosen", None);
+                    return self.overlay.refuse("nothing_chosen", None);
                 }
                 if !self.scripted {
                     return self.send_by_hand(TillCommand::PlanReturn { of, lines });
                 }
                 dialog.refund = Some(Vec::new());
             }
-            KeyCode::Enter => return self.take_back_line(),
+            KeyCode::Enter => return self.overlay.take_back_line(),
             KeyCode::Char(c) if c.is_ascii_digit() || c == '.' || c == ',' => {
                 return (!dialog.entry.push(c)).then_some(ScreenEffect::Bell);
             }
             KeyCode::Char(_) => return Some(ScreenEffect::Bell),
             _ => {}
         }
-        None
-    }
-
-    /// Enter alone takes all that is left of the line.
-    fn take_back_line(&mut self) -> Option<ScreenEffect> {
-        let ScreenPage::Back(dialog) = &mut self.page else { return None };
-        let last = dialog.lines.len().saturating_sub(1);
-        let typed = dialog.entry.take();
-        let line = dialog.lines.get_mut(dialog.at)?;
-        let wanted = if typed.is_empty() { Some(line.left) } else { entry::quantity(&typed) };
-        match wanted {
-            None => return self.refuse("bad_quantity", None),
-            Some(quantity) if quantity > line.left => return self.refuse("return_too_much", None),
-            Some(quantity) => line.taken = quantity,
-        }
-        dialog.at = (dialog.at + 1).min(last);
         None
     }
 }

@@ -104,7 +104,7 @@ impl Screen {
             CashierAction::Discount if word == "DA" => self.discount_form(None, &typed),
             CashierAction::Discount => match self.current_line(view).map(|line| line.line) {
                 Some(line) => self.discount_form(Some(line), &typed),
-                None => self.refuse("no_line", None),
+                None => self.overlay.refuse("no_line", None),
             },
             CashierAction::PercentOff => match hundredths(&typed) {
                 Some(hundredths) => {
@@ -112,7 +112,7 @@ impl Screen {
                     self.send_by_hand(TillCommand::Discount { line: None, by, reason: String::new() })
                 }
                 None if typed.is_empty() => self.open_form(FormKind::Discount { line: None, percent: true }),
-                None => self.refuse("bad_percent", None),
+                None => self.overlay.refuse("bad_percent", None),
             },
             CashierAction::Explain => self.send_by_hand(TillCommand::Explain),
             CashierAction::Repeat => self.send_by_hand(TillCommand::RepeatLast),
@@ -122,7 +122,7 @@ impl Screen {
             CashierAction::QuickKeys => self.open_quick_keys(),
             CashierAction::Menu => {
                 self.entry.clear();
-                self.open_menu()
+                self.overlay.open_menu()
             }
             CashierAction::Help => {
                 self.help = Some(0);
@@ -148,7 +148,9 @@ impl Screen {
             CashierAction::Count => self.open(ScreenPage::Count(CountDialog::new(false, &self.shop.cash))),
             CashierAction::Reprint => self.list_receipts(ListPurpose::Print),
             CashierAction::Journal => self.list_receipts(ListPurpose::Read),
-            CashierAction::Buyer => self.open_form(FormKind::Buyer { is_on_payment: self.page == ScreenPage::Payment }),
+            CashierAction::Buyer => {
+                self.open_form(FormKind::Buyer { is_on_payment: self.overlay.page == ScreenPage::Payment })
+            }
             CashierAction::CorrectTender => self.list_receipts(ListPurpose::CorrectTender),
             CashierAction::BuyBack => {
                 let typed = self.entry.take();
@@ -175,25 +177,25 @@ impl Screen {
 
     fn submit_code_or_quantity(&mut self, view: &TillView, typed: &str) -> Option<ScreenEffect> {
         match ParsedInput::read(typed) {
-            ParsedInput::BadQuantity => self.refuse("bad_quantity", None),
+            ParsedInput::BadQuantity => self.overlay.refuse("bad_quantity", None),
             ParsedInput::Code { data, quantity } => match quick_key_index(&data) {
                 Some(index) => self.sell_quick(index, quantity),
                 None => self.send_by_hand(TillCommand::Scan { data, quantity }),
             },
             ParsedInput::Quantity(quantity) => match self.current_line(view).map(|line| line.line) {
                 Some(line) => self.send_by_hand(TillCommand::ChangeQuantity { line, quantity }),
-                None => self.refuse("no_line", None),
+                None => self.overlay.refuse("no_line", None),
             },
         }
     }
 
     fn open_payment(&mut self, view: &TillView) -> Option<ScreenEffect> {
         if !self.entry.is_empty() {
-            return self.refuse("finish_entry_first", None);
+            return self.overlay.refuse("finish_entry_first", None);
         }
         if view.lines.iter().any(|line| !line.voided) || view.exchange.is_some() {
             self.selected = None;
-            self.page = ScreenPage::Payment;
+            self.overlay.page = ScreenPage::Payment;
         }
         None
     }
@@ -201,7 +203,7 @@ impl Screen {
     fn type_star(&mut self) -> Option<ScreenEffect> {
         let quantity_before = self.entry.as_str().chars().all(|c| c.is_ascii_digit() || c == '.' || c == ',');
         if self.entry.is_empty() || !quantity_before {
-            return self.refuse("quantity_before_star", None);
+            return self.overlay.refuse("quantity_before_star", None);
         }
         self.entry.push('*');
         None
@@ -210,7 +212,7 @@ impl Screen {
     fn ask_void(&mut self, line: Option<u32>) -> Option<ScreenEffect> {
         match line {
             Some(line) => self.open(ScreenPage::Ask(Confirmation::Void { line })),
-            None => self.refuse("no_line", None),
+            None => self.overlay.refuse("no_line", None),
         }
     }
 

@@ -56,7 +56,7 @@ impl Screen {
         let scene = Scene {
             stage,
             kiosk: self.kiosk_stage(view),
-            page: match &self.page {
+            page: match &self.overlay.page {
                 ScreenPage::Menu { menu, .. } => PageIdentity::Menu(*menu),
                 ScreenPage::Form(form) => PageIdentity::Form(form.kind),
                 ScreenPage::List(list) => PageIdentity::List(discriminant(&list.choices)),
@@ -64,8 +64,8 @@ impl Screen {
                 ScreenPage::Back(dialog) => PageIdentity::Return { is_planned: dialog.refund.is_some() },
                 _ => PageIdentity::Other,
             },
-            prompt: self.asking.as_ref().map(|asking| asking.ask.clone()),
-            options_chosen: self.asking.as_ref().map_or(0, |asking| asking.option_values.len()),
+            prompt: self.prompt.asking.as_ref().map(|asking| asking.ask.clone()),
+            options_chosen: self.prompt.asking.as_ref().map_or(0, |asking| asking.option_values.len()),
             product: self.touch.product_scene,
             receipt: view.sequence,
             shows_change: self.closed.is_some() && stage == ScreenStage::Sale,

@@ -11,7 +11,7 @@ use tui::input::{CommandFailure, ScreenEffect};
 use tui::key::{KeyCode, KeyEvent};
 use tui::navigation::{by_digit, moved};
 
-use super::{Screen, ScreenPage};
+use super::{Overlay, Screen, ScreenPage};
 
 /// The shortest search text: one letter matches half the catalogue.
 const SEARCH_CHARS_MIN: usize = 2;
@@ -42,6 +42,44 @@ impl SearchDialog {
     }
 }
 
+impl Overlay {
+    /// Results for an outdated search text are ignored.
+    pub(super) fn found(&mut self, text: &str, items: Vec<Item>) {
+        if let ScreenPage::Search(search) = &mut self.page
+            && search.text().as_deref() == Some(text)
+        {
+            search.items = items;
+            search.items.truncate(FOUND_MAX);
+            search.found_for = Some(text.to_owned());
+            search.at = search.at.filter(|at| *at < search.items.len());
+        }
+    }
+
+    fn key_on_search_text(&mut self, key: KeyEvent, is_scripted: bool) -> Option<ScreenEffect> {
+        let ScreenPage::Search(search) = &mut self.page else { return None };
+        match key.code {
+            KeyCode::Esc if search.entry.is_empty() || !is_scripted => return self.turn_to(ScreenPage::Base),
+            KeyCode::Esc => search.entry.clear(),
+            KeyCode::F(2) => return self.turn_to(ScreenPage::Base),
+            KeyCode::Enter | KeyCode::Down => {
+                let has_results = !search.items.is_empty() && !search.is_searching();
+                search.at = has_results.then_some(0);
+                return (!has_results).then_some(ScreenEffect::Bell);
+            }
+            KeyCode::Backspace => search.entry.erase(),
+            KeyCode::Char(c) if !search.entry.push(c) => return Some(ScreenEffect::Bell),
+            KeyCode::Char(_) => {}
+            _ => return None,
+        }
+        let text = search.text();
+        if text.is_none() {
+            search.items = Vec::new();
+            search.found_for = None;
+        }
+        text.map(ScreenEffect::Search)
+    }
+}
+
 impl Screen {
     pub(super) fn open_search(&mut self, typed: &str) -> Option<ScreenEffect> {
         let (quantity, text) = match ParsedInput::read(typed) {
@@ -66,7 +104,7 @@ impl Screen {
                 && word.chars().all(|letter| letter.is_alphabetic() || "-'’".contains(letter))
         };
         let is_typed_name = self.by_hand && self.chosen_item.is_none() && data.split_whitespace().any(is_word);
-        if !is_unknown || !is_typed_name || self.scripted || self.page != ScreenPage::Base {
+        if !is_unknown || !is_typed_name || self.scripted || self.overlay.page != ScreenPage::Base {
             return None;
         }
         self.by_hand = false;
@@ -81,21 +119,9 @@ impl Screen {
         query.map(ScreenEffect::Search)
     }
 
-    /// Results for an outdated search text are ignored.
-    pub(super) fn found(&mut self, text: &str, items: Vec<Item>) {
-        if let ScreenPage::Search(search) = &mut self.page
-            && search.text().as_deref() == Some(text)
-        {
-            search.items = items;
-            search.items.truncate(FOUND_MAX);
-            search.found_for = Some(text.to_owned());
-            search.at = search.at.filter(|at| *at < search.items.len());
-        }
-    }
-
     pub(super) fn key_on_search(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
-        let ScreenPage::Search(search) = &mut self.page else { return None };
-        let Some(at) = search.at else { return self.key_on_search_text(key) };
+        let ScreenPage::Search(search) = &mut self.overlay.page else { return None };
+        let Some(at) = search.at else { return self.overlay.key_on_search_text(key, self.scripted) };
         if at == 0 && key.code == KeyCode::Up {
             search.at = None;
             return None;
@@ -122,46 +148,22 @@ impl Screen {
     }
 
     pub(super) fn sell_chosen(&mut self, code: ItemCode, quantity: Option<Quantity>) -> Option<ScreenEffect> {
-        self.page = ScreenPage::Base;
+        self.overlay.page = ScreenPage::Base;
         self.chosen_item = Some(code.clone());
         self.send_by_hand(TillCommand::Scan { data: code.0, quantity })
     }
 
-    fn key_on_search_text(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
-        let ScreenPage::Search(search) = &mut self.page else { return None };
-        match key.code {
-            KeyCode::Esc if search.entry.is_empty() || !self.scripted => return self.turn_to(ScreenPage::Base),
-            KeyCode::Esc => search.entry.clear(),
-            KeyCode::F(2) => return self.turn_to(ScreenPage::Base),
-            KeyCode::Enter | KeyCode::Down => {
-                let has_results = !search.items.is_empty() && !search.is_searching();
-                search.at = has_results.then_some(0);
-                return (!has_results).then_some(ScreenEffect::Bell);
-            }
-            KeyCode::Backspace => search.entry.erase(),
-            KeyCode::Char(c) if !search.entry.push(c) => return Some(ScreenEffect::Bell),
-            KeyCode::Char(_) => {}
-            _ => return None,
-        }
-        let text = search.text();
-        if text.is_none() {
-            search.items = Vec::new();
-            search.found_for = None;
-        }
-        text.map(ScreenEffect::Search)
-    }
-
     pub(super) fn open_quick_keys(&mut self) -> Option<ScreenEffect> {
         if self.shop.quick_keys.keys.is_empty() {
-            return self.refuse("no_quick_keys", None);
+            return self.overlay.refuse("no_quick_keys", None);
         }
         // `3*` waits for its code, as it does for the scanner.
-        self.turn_to(ScreenPage::QuickKeys)
+        self.overlay.turn_to(ScreenPage::QuickKeys)
     }
 
     pub(super) fn key_on_quick_keys(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
         if matches!(key.code, KeyCode::Esc | KeyCode::Insert) {
-            return self.turn_to(ScreenPage::Base);
+            return self.overlay.turn_to(ScreenPage::Base);
         }
         let Some(index) = by_digit(key.code) else { return Some(ScreenEffect::Bell) };
         let typed = self.entry.take();
@@ -176,7 +178,7 @@ impl Screen {
     pub(super) fn sell_quick(&mut self, index: usize, quantity: Option<Quantity>) -> Option<ScreenEffect> {
         match self.shop.quick_keys.keys.get(index).map(|key| key.item.clone()) {
             Some(code) => self.sell_chosen(code, quantity),
-            None => self.refuse("no_such_quick_key", None),
+            None => self.overlay.refuse("no_such_quick_key", None),
         }
     }
 }

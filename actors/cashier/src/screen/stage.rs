@@ -40,10 +40,10 @@ pub enum ScreenStage {
 impl Screen {
     pub fn stage(&self, view: &TillView) -> ScreenStage {
         use TillMode::{Locked, Paying, Selling, ShiftClosed, SignedOff, WaitingForFiscal, WaitingForTerminal};
-        match (&self.page, view.mode) {
+        match (&self.overlay.page, view.mode) {
             (ScreenPage::Ask(_), _) => ScreenStage::Ask,
             _ if self.trouble.is_some() => ScreenStage::Stopped,
-            _ if self.asking.is_some() => ScreenStage::Asking,
+            _ if self.prompt.asking.is_some() => ScreenStage::Asking,
             (ScreenPage::Menu { menu: CashierMenu::Settle, .. }, WaitingForFiscal | WaitingForTerminal) => {
                 ScreenStage::Menu
             }

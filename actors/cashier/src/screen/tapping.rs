@@ -12,7 +12,7 @@ use tui::tap::{KeyboardLayer, ReceiptDelivery, ScreenTap, SeenTap};
 
 use super::scene::SceneCounter;
 use super::typing::TypingState;
-use super::{CashierMenu, FormDialog, Screen, ScreenPage, ScreenStage};
+use super::{CashierMenu, FormDialog, Overlay, Screen, ScreenPage, ScreenStage};
 use crate::actions::{self, ActionScope, CashierAction};
 use crate::shop::CommandWord;
 
@@ -34,6 +34,17 @@ pub(crate) struct TouchState {
     /// The product's own screen changes it whenever its buttons take on another meaning.
     pub(crate) product_scene: u64,
     pub(super) scenes: SceneCounter,
+}
+
+impl Overlay {
+    fn take_back(&mut self, line: u32, quantity: Quantity) {
+        let ScreenPage::Back(dialog) = &mut self.page else { return };
+        if let Some(at) = dialog.lines.iter().position(|row| row.line == line).filter(|_| dialog.refund.is_none()) {
+            dialog.at = at;
+            dialog.entry.clear();
+            dialog.lines[at].taken = quantity.clamp(Quantity::ZERO, dialog.lines[at].left);
+        }
+    }
 }
 
 impl Screen {
@@ -90,12 +101,12 @@ impl Screen {
                 return self.send_by_hand(TillCommand::VoidLine { line, quantity: None });
             }
             ScreenTap::Percent { line, hundredths }
-                if matches!(self.page, ScreenPage::Menu { menu: CashierMenu::Discounts, .. }) =>
+                if matches!(self.overlay.page, ScreenPage::Menu { menu: CashierMenu::Discounts, .. }) =>
             {
                 let by = DiscountBy::Percent { hundredths };
                 return self.send_by_hand(TillCommand::Discount { line, by, reason: String::new() });
             }
-            ScreenTap::TakeBack { line, quantity } => self.take_back(line, quantity),
+            ScreenTap::TakeBack { line, quantity } => self.overlay.take_back(line, quantity),
             ScreenTap::SelfService => self.hand_to_customers(),
             ScreenTap::Amount(_)
             | ScreenTap::Quantity { .. }
@@ -107,25 +118,25 @@ impl Screen {
     }
 
     pub(super) fn dismiss_all(&mut self) {
-        self.refusals.clear();
-        self.notice = None;
+        self.overlay.clear_refusals();
+        self.overlay.notice = None;
         self.restored_read = true;
     }
 
     /// Returns the form that takes the keys now.
     pub(crate) fn open_form_at(&self, stage: ScreenStage) -> Option<&FormDialog> {
-        match (stage, &self.page) {
+        match (stage, &self.overlay.page) {
             (ScreenStage::SignOn, _) => Some(&self.sign_on),
-            (ScreenStage::Asking, _) => self.asking.as_ref()?.form.as_ref(),
+            (ScreenStage::Asking, _) => self.prompt.asking.as_ref()?.form.as_ref(),
             (ScreenStage::Form, ScreenPage::Form(form)) => Some(form),
             _ => None,
         }
     }
 
     fn open_form_mut(&mut self, view: &TillView) -> Option<&mut FormDialog> {
-        match (self.stage(view), &mut self.page) {
+        match (self.stage(view), &mut self.overlay.page) {
             (ScreenStage::SignOn, _) => Some(&mut self.sign_on),
-            (ScreenStage::Asking, _) => self.asking.as_mut()?.form.as_mut(),
+            (ScreenStage::Asking, _) => self.prompt.asking.as_mut()?.form.as_mut(),
             (ScreenStage::Form, ScreenPage::Form(form)) => Some(form),
             _ => None,
         }
@@ -135,7 +146,7 @@ impl Screen {
         self.touch.keyboard = None;
         if let Some(form) = self.open_form_mut(view) {
             form.at = place.min(form.fields.len() - 1);
-        } else if let ScreenPage::Count(count) = &mut self.page {
+        } else if let ScreenPage::Count(count) = &mut self.overlay.page {
             count.at = place.min(count.pieces.len());
         }
     }
@@ -159,8 +170,8 @@ impl Screen {
             form.clear();
         }
         let escape = KeyCode::Esc.into();
-        match (self.stage(view), &mut self.page) {
-            (ScreenStage::Count, _) => return self.turn_to(ScreenPage::Base),
+        match (self.stage(view), &mut self.overlay.page) {
+            (ScreenStage::Count, _) => return self.overlay.turn_to(ScreenPage::Base),
             // The change stays in view behind the form that mails its receipt.
             (ScreenStage::Form, _) => return self.key_on_form(escape),
             (ScreenStage::Back, ScreenPage::Back(dialog)) => dialog.entry.clear(),
@@ -173,7 +184,7 @@ impl Screen {
     /// Closes whatever the cashier may simply walk away from, and returns the stage that is left.
     pub(super) fn return_to_sale(&mut self, view: &TillView) -> ScreenStage {
         self.help = None;
-        if self.asking.is_none() && self.page != ScreenPage::Base {
+        if self.prompt.asking.is_none() && self.overlay.page != ScreenPage::Base {
             self.open(ScreenPage::Base);
         }
         self.stage(view)
@@ -181,7 +192,7 @@ impl Screen {
 
     fn refuse_elsewhere(&mut self, view: &TillView) -> Option<ScreenEffect> {
         match self.stage(view) {
-            ScreenStage::Payment { .. } => self.refuse("payment_begun", None),
+            ScreenStage::Payment { .. } => self.overlay.refuse("payment_begun", None),
             _ => Some(ScreenEffect::Bell),
         }
     }
@@ -203,7 +214,7 @@ impl Screen {
         if !is_possible {
             return self.refuse_elsewhere(view);
         }
-        self.notice = None;
+        self.overlay.notice = None;
         if !matches!(act, CashierAction::Copy | CashierAction::Mail) {
             self.closed = None;
         }
@@ -211,12 +222,14 @@ impl Screen {
     }
 
     fn tap_row(&mut self, view: &TillView, row: usize) -> Option<ScreenEffect> {
-        match (self.stage(view), &mut self.page) {
-            (ScreenStage::Asking, _) => self.asking.as_mut().filter(|asking| asking.form.is_none())?.at = Some(row),
+        match (self.stage(view), &mut self.overlay.page) {
+            (ScreenStage::Asking, _) => {
+                self.prompt.asking.as_mut().filter(|asking| asking.form.is_none())?.at = Some(row)
+            }
             (ScreenStage::Menu, ScreenPage::Menu { at, .. }) => *at = row,
             (ScreenStage::List, ScreenPage::List(list)) => list.at = row,
             (ScreenStage::Ask | ScreenStage::Report, _) => {
-                return if self.choose_retendered(row) { None } else { self.correct_cause(row) };
+                return if self.overlay.choose_retendered(row) { None } else { self.correct_cause(row) };
             }
             _ => return None,
         }
@@ -226,28 +239,19 @@ impl Screen {
 
     /// A number that was keyed before the tile is its quantity, and then the scale is not asked.
     fn tap_item(&mut self, view: &TillView, code: ItemCode, is_weighed: bool) -> Option<ScreenEffect> {
-        let quantity = match (self.stage(view), &self.page) {
+        let quantity = match (self.stage(view), &self.overlay.page) {
             (ScreenStage::Search, ScreenPage::Search(search)) => search.quantity,
             (ScreenStage::Sale | ScreenStage::QuickKeys, _) => entry::quantity(self.entry.take().trim_end_matches('*')),
             _ => return None,
         };
         self.closed = None;
-        self.notice = None;
+        self.overlay.notice = None;
         if !is_weighed || quantity.is_some() {
             return self.sell_chosen(code, quantity);
         }
-        self.page = ScreenPage::Base;
+        self.overlay.page = ScreenPage::Base;
         self.chosen_item = Some(code.clone());
         self.send_by_hand(TillCommand::Weigh { data: code.0, tare: None })
-    }
-
-    fn take_back(&mut self, line: u32, quantity: Quantity) {
-        let ScreenPage::Back(dialog) = &mut self.page else { return };
-        if let Some(at) = dialog.lines.iter().position(|row| row.line == line).filter(|_| dialog.refund.is_none()) {
-            dialog.at = at;
-            dialog.entry.clear();
-            dialog.lines[at].taken = quantity.clamp(Quantity::ZERO, dialog.lines[at].left);
-        }
     }
 
     pub(super) fn choose_delivery(&mut self, view: &TillView, delivery: ReceiptDelivery) -> Option<ScreenEffect> {

@@ -73,14 +73,17 @@ fn ends_input(key: KeyEvent) -> bool {
 
 impl Screen {
     fn focus(&mut self, view: &TillView) -> (Focus, Option<&mut InputLine>) {
-        match (self.stage(view), &mut self.page) {
+        match (self.stage(view), &mut self.overlay.page) {
             _ if self.help.is_some() => (Focus::Keys, None),
             (ScreenStage::Sale, _) => (Focus::Line, Some(&mut self.entry)),
             (ScreenStage::Payment { .. }, _) => (Focus::Number, Some(&mut self.entry)),
             (ScreenStage::SignOn, _) => form_focus(&mut self.sign_on),
-            (ScreenStage::Asking, _) => {
-                self.asking.as_mut().and_then(|asking| asking.form.as_mut()).map_or((Focus::Keys, None), form_focus)
-            }
+            (ScreenStage::Asking, _) => self
+                .prompt
+                .asking
+                .as_mut()
+                .and_then(|asking| asking.form.as_mut())
+                .map_or((Focus::Keys, None), form_focus),
             (ScreenStage::Form, ScreenPage::Form(form)) => form_focus(form),
             (ScreenStage::Back, ScreenPage::Back(dialog)) => (Focus::Number, Some(&mut dialog.entry)),
             (ScreenStage::Count, ScreenPage::Count(count)) => (Focus::Number, Some(count.field())),
@@ -155,10 +158,11 @@ impl Screen {
     fn submit_typed(&mut self, view: &TillView, key: KeyEvent, focus: Focus, field: &KeyRun) -> Option<ScreenEffect> {
         let run = &self.typing.run;
         // One digit chooses among the items of a code; two are that code typed again.
-        let retyped = self.stage(view) == ScreenStage::Asking && !self.asks_yes_or_no() && run.on_page().len() > 1;
+        let retyped =
+            self.stage(view) == ScreenStage::Asking && !self.prompt.asks_yes_or_no() && run.on_page().len() > 1;
         let stray = self.has_stray_keys(view) || run.on_page().len() >= CODE_DIGITS_MIN;
         // A count of notes has no decimals by which a cashier could insist on it.
-        let counts_banknotes = matches!(&self.page, ScreenPage::Count(count) if count.at > 0);
+        let counts_banknotes = matches!(&self.overlay.page, ScreenPage::Count(count) if count.at > 0);
         let short_code = field.short_code().filter(|_| ends_input(key) && !counts_banknotes);
         let shortest = short_code.as_ref().map_or(CODE_DIGITS_MIN, String::len);
 
@@ -190,7 +194,7 @@ impl Screen {
 
     /// Whether digits or letters were typed at a yes-or-no question.
     fn has_stray_keys(&self, view: &TillView) -> bool {
-        (self.stage(view) == ScreenStage::Ask || self.asks_yes_or_no())
+        (self.stage(view) == ScreenStage::Ask || self.prompt.asks_yes_or_no())
             && self.typing.run.on_page().contains(char::is_alphanumeric)
     }
 
@@ -229,28 +233,29 @@ impl Screen {
     fn take_code(&mut self, view: &TillView, code: String) -> Option<ScreenEffect> {
         let TypingState { run, undo, .. } = self.wipe_run(view);
         let picks_line = self.stage(view) == ScreenStage::Back;
-        let refusals = self.refusals.len();
+        let refusals = self.overlay.refusals_unread();
         let action = match undo.filter(|_| run.barcode_picked()) {
             Some(undo) => {
-                self.refuse("scan_not_here", Some(code));
+                self.overlay.refuse("scan_not_here", Some(code));
                 self.send_scanned(undo)
             }
             None => self.scanned(view, code),
         };
-        self.typing.after_scan = picks_line || action == Some(ScreenEffect::Bell) || self.refusals.len() > refusals;
+        self.typing.after_scan =
+            picks_line || action == Some(ScreenEffect::Bell) || self.overlay.refusals_unread() > refusals;
         action
     }
 
     fn refuse_run(&mut self, view: &TillView, code: &str) -> Option<ScreenEffect> {
         self.wipe_run(view);
         self.typing.after_scan = true;
-        self.refuse(code, None)
+        self.overlay.refuse(code, None)
     }
 
     /// Clears the whole field, since nobody can tell where an amount ended and the barcode began. `3*` stays.
     fn wipe_run(&mut self, view: &TillView) -> TypingState {
         self.help = None;
-        if let Some(asking) = &mut self.asking {
+        if let Some(asking) = &mut self.prompt.asking {
             asking.at = None;
         }
         match self.focus(view) {
@@ -286,7 +291,7 @@ impl Screen {
             }
             PendingLookup::Digits { key, .. } => self.press_and_note(view, key),
             PendingLookup::Badge(data) if items.is_empty() => self.badge(data),
-            PendingLookup::Badge(data) => self.refuse("scan_while_asked", Some(data)),
+            PendingLookup::Badge(data) => self.overlay.refuse("scan_while_asked", Some(data)),
             PendingLookup::Unit(command) => self.check_quantity(command, items),
         }
     }

@@ -48,7 +48,7 @@ impl Screen {
     pub(super) fn key_on_expired(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
         match key.code {
             KeyCode::Char('z' | 'Z' | 'я' | 'Я') => self.open(ScreenPage::Ask(Confirmation::CloseExpired)),
-            KeyCode::F(9) => self.open_menu(),
+            KeyCode::F(9) => self.overlay.open_menu(),
             _ => Some(ScreenEffect::Bell),
         }
     }

@@ -106,11 +106,11 @@ impl TouchMessage {
         let message = model.message.as_ref()?;
         let is_refusal = message.kind == MessageKind::Refusal;
         let mut buttons = Vec::new();
-        let is_unknown = source.screen.refusal().is_some_and(|refusal| refusal.code == "unknown_code");
+        let is_unknown = source.screen.overlay.refusal().is_some_and(|refusal| refusal.code == "unknown_code");
         if is_refusal && is_unknown && source.screen.stage(source.view) == ScreenStage::Sale {
             buttons.push(source.action("tap-find-by-name", CashierAction::Search));
         }
-        if is_refusal || source.screen.notice.is_some() || source.view.restored.is_some() {
+        if is_refusal || source.screen.overlay.notice.is_some() || source.view.restored.is_some() {
             buttons.push(source.button("tap-dismiss", &ScreenTap::Dismiss).icon("close").only_icon());
         }
         Some(TouchMessage { is_refusal, lines: message.text.lines().map(capitalised).collect(), buttons })

@@ -224,16 +224,16 @@ async fn only_esc_or_a_correction_by_hand_takes_a_refusal_away() {
     fingers.scan_with("4600000000099", refused("unknown_code", "no")).await;
     for keys in ["<Enter>", "<Enter><Enter>", "<+>", "<F7>", "<F9>", "<F9>", "<F1>", "<F1>"] {
         fingers.press(keys).await;
-        assert!(fingers.keyboard.screen().refusal().is_some(), "after {keys}");
+        assert!(fingers.keyboard.screen().overlay().refusal().is_some(), "after {keys}");
     }
     fingers.scan_with("4600000000015", Ok(TillReply::default())).await;
-    assert!(fingers.keyboard.screen().refusal().is_some(), "a scan after it does not hide it");
+    assert!(fingers.keyboard.screen().overlay().refusal().is_some(), "a scan after it does not hide it");
     fingers.press("<Esc>").await;
-    assert!(fingers.keyboard.screen().refusal().is_none());
+    assert!(fingers.keyboard.screen().overlay().refusal().is_none());
 
     fingers.scan_with("4600000000099", refused("unknown_code", "no")).await;
     fingers.press("4600000000015<Enter>").await;
-    assert!(fingers.keyboard.screen().refusal().is_none(), "the code was keyed right");
+    assert!(fingers.keyboard.screen().overlay().refusal().is_none(), "the code was keyed right");
 }
 
 /// The whole of the script format's example, against a till that adds what it is given.

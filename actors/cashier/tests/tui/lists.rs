@@ -97,7 +97,7 @@ async fn parked_and_past_receipts_are_chosen_by_digit_or_arrows() {
     let none = TillReply { parked: Some(Vec::new()), ..TillReply::default() };
     let mut fingers = Fingers::on(empty());
     fingers.press_with("<F7>", Ok(none)).await;
-    assert_eq!(fingers.keyboard.screen().refusal().unwrap().code, "nothing_parked");
+    assert_eq!(fingers.keyboard.screen().overlay().refusal().unwrap().code, "nothing_parked");
 }
 
 fn typed(screen: &mut Screen, keys: &str) -> Vec<ScreenEffect> {

@@ -134,7 +134,7 @@ async fn one_esc_dismisses_all_refusals_and_the_next_closes_the_search() {
     let mut fingers = Fingers::on(sale());
     fingers.scan_with("4600000000992", refused("unknown_code", "")).await;
     fingers.press("*<F2>milk").await;
-    assert_eq!(fingers.keyboard.screen().refusals_unread(), 2);
+    assert_eq!(fingers.keyboard.screen().overlay().refusals_unread(), 2);
     fingers.press("<Esc><Esc>").await;
     assert_eq!(text(&fingers, Language::En), text(&Fingers::on(sale()), Language::En));
 }
@@ -147,7 +147,7 @@ async fn after_a_good_scan_only_unsold_goods_are_still_mentioned() {
     fingers.scan_with("4600000000015", done()).await;
     assert!(text(&fingers, Language::En).contains("4600000000992: an earlier scan, NOT added"));
     fingers.scan_with("4600000000992", done()).await;
-    assert_eq!(fingers.keyboard.screen().refusal(), None);
+    assert_eq!(fingers.keyboard.screen().overlay().refusal(), None);
 }
 
 #[tokio::test]

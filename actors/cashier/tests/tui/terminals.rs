@@ -45,7 +45,7 @@ fn only_esc_means_something_while_a_terminal_is_at_work() {
     let escape = parse("<Esc>").unwrap().remove(0);
     assert_eq!(screen.reduce(&view, ScreenInput::Key(escape)), Some(ScreenEffect::CancelTerminal));
     assert_eq!(screen.reduce(&view, ScreenInput::Scan("4600000000015".into())), Some(ScreenEffect::Bell));
-    assert_eq!(screen.refusal().unwrap().code, "scan_while_paying");
+    assert_eq!(screen.overlay().refusal().unwrap().code, "scan_while_paying");
     assert_eq!(
         screen.reduce(&view, ScreenInput::Key(escape)),
         Some(ScreenEffect::CancelTerminal),
@@ -63,7 +63,7 @@ async fn a_lost_answer_is_asked_for_again_or_settled_by_a_supervisor() {
     let mut fingers = Fingers::on(lost());
     let answer = Err(TillError::WaitingForTerminal { reason: "no_answer".into() });
     fingers.press_with("r", answer).await;
-    assert!(fingers.keyboard.screen().refusal().is_none(), "the box says it");
+    assert!(fingers.keyboard.screen().overlay().refusal().is_none(), "the box says it");
 }
 
 #[tokio::test]

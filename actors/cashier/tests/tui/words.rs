@@ -94,7 +94,7 @@ async fn a_word_does_what_its_key_does() {
     assert_eq!(Fingers::on(known).press("<+><F4><Enter>").await, [burn("174.30")], "as many as may be");
     let mut nobody = Fingers::on(sale());
     assert_eq!(nobody.press("<+><F4>").await, []);
-    assert_eq!(nobody.keyboard.screen().refusal().map(|refusal| refusal.code.as_str()), Some("no_customer"));
+    assert_eq!(nobody.keyboard.screen().overlay().refusal().map(|refusal| refusal.code.as_str()), Some("no_customer"));
     let gift = TillCommand::Pay { tender: TenderKind::Gift, amount: money("500"), number: Some("777".into()) };
     assert_eq!(Fingers::on(sale()).press("<+>500<F5>777<Enter>").await, [gift]);
     assert_eq!(Fingers::on(sale()).press("AB-1<Enter>").await, [scan("AB-1", None)], "a code that begins like a word");
@@ -108,9 +108,9 @@ fn percent_to_sum() -> TillCommand {
 async fn a_clear_word_is_an_esc() {
     let mut fingers = Fingers::on(empty());
     fingers.scan_with("99", super::fixture::refused("unknown_code", "no")).await;
-    assert!(fingers.keyboard.screen().refusal().is_some());
+    assert!(fingers.keyboard.screen().overlay().refusal().is_some());
     fingers.press("нет<Enter>").await;
-    assert!(fingers.keyboard.screen().refusal().is_none());
+    assert!(fingers.keyboard.screen().overlay().refusal().is_none());
 }
 
 #[tokio::test]

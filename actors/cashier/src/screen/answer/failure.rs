@@ -8,7 +8,18 @@ use messages::v1::view::{TillMode, TillView};
 use runtime::reference::SendError;
 use tui::input::CommandFailure;
 
-use crate::screen::{DialogFieldKind, FormDialog, FormKind, Screen, ScreenPage, UnreadError};
+use crate::screen::{DialogFieldKind, FormDialog, FormKind, Overlay, Screen, ScreenPage, UnreadError};
+
+impl Overlay {
+    /// The fiscal code on the customer's receipt is enough for a return. It is filled in if it was already entered.
+    fn offer_return_by_fiscal_code(&mut self, view: &TillView, search_text: &str) {
+        let is_fiscal_code = search_text.contains("fn=");
+        if view.printer.is_none() || is_fiscal_code {
+            let code = if is_fiscal_code { search_text } else { "" };
+            self.page = ScreenPage::Form(FormDialog::prefilled(FormKind::ReturnByFiscalCode, code));
+        }
+    }
+}
 
 impl Screen {
     pub(super) fn on_failure(&mut self, view: &TillView, command: &TillCommand, failure: CommandFailure) {
@@ -16,10 +27,10 @@ impl Screen {
         self.clear_refused_fields(command, &failure);
         if matches!(command, TillCommand::SettleConflict { .. }) {
             // The supervisor's decision may have ended the wait even though the command failed.
-            self.page = ScreenPage::Base;
+            self.overlay.page = ScreenPage::Base;
         }
         if needs_another_tender(view, command, &failure) && !self.scripted {
-            self.page = ScreenPage::Payment;
+            self.overlay.page = ScreenPage::Payment;
         }
 
         let mut refusal = UnreadError {
@@ -39,7 +50,7 @@ impl Screen {
                 self.waiting_reason = Some(reason);
                 if matches!(view.mode, TillMode::WaitingForFiscal | TillMode::WaitingForTerminal) {
                     // The waiting dialog shows the reason.
-                    self.page = ScreenPage::Base;
+                    self.overlay.page = ScreenPage::Base;
                     return;
                 }
             }
@@ -49,18 +60,9 @@ impl Screen {
         if let TillCommand::FindSale { text } = command
             && matches!(refusal.code.as_str(), "sale_unreachable" | "store_unreachable")
         {
-            self.offer_return_by_fiscal_code(view, text);
+            self.overlay.offer_return_by_fiscal_code(view, text);
         }
-        self.show(refusal);
-    }
-
-    /// The fiscal code on the customer's receipt is enough for a return. It is filled in if it was already entered.
-    fn offer_return_by_fiscal_code(&mut self, view: &TillView, search_text: &str) {
-        let is_fiscal_code = search_text.contains("fn=");
-        if view.printer.is_none() || is_fiscal_code {
-            let code = if is_fiscal_code { search_text } else { "" };
-            self.page = ScreenPage::Form(FormDialog::prefilled(FormKind::ReturnByFiscalCode, code));
-        }
+        self.overlay.show(refusal);
     }
 
     /// Clears only the fields that must be typed again after a refusal.
@@ -69,10 +71,10 @@ impl Screen {
         if matches!(command, TillCommand::SignOn { .. } | TillCommand::OpenShift { .. }) {
             self.sign_on.clear_from(DialogFieldKind::Pin);
         }
-        if let ScreenPage::Form(form) = &mut self.page {
+        if let ScreenPage::Form(form) = &mut self.overlay.page {
             form.is_replaceable = form.fields[form.at].kind == DialogFieldKind::Code;
         }
-        if let Some(asking) = &mut self.asking
+        if let Some(asking) = &mut self.prompt.asking
             && let Some(form) = &mut asking.form
         {
             match asking.ask {

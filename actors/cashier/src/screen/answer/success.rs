@@ -5,46 +5,38 @@ use messages::v1::view::TillView;
 use tui::tap::ReceiptDelivery;
 
 use crate::screen::{
-    Confirmation, FormDialog, FormKind, InfoDialog, ListChoices, ListDialog, Notice, ReturnDialog, Screen, ScreenPage,
+    Confirmation, FormDialog, FormKind, InfoDialog, ListChoices, ListDialog, ListPurpose, Notice, Overlay,
+    ReturnDialog, Screen, ScreenPage,
 };
 
 impl Screen {
     pub(super) fn on_success(&mut self, view: &TillView, command: &TillCommand, reply: TillReply) {
-        self.prompted_command = None;
+        self.prompt.forget_command();
         self.waiting_reason = None;
 
         if std::mem::take(&mut self.by_hand) {
-            self.refusals.clear();
+            self.overlay.clear_refusals();
         } else {
-            self.outdate_refusals(command);
+            self.overlay.outdate_refusals(command);
         }
         if reply.notes.iter().any(|note| note.starts_with("the paper ran out")) {
-            self.refuse("paper_ran_out", None);
+            self.overlay.refuse("paper_ran_out", None);
         }
 
         let is_past_date = reply.is_past_date;
         let mut notices = reply.terminal_notices.clone();
         self.show_result(view, command, reply);
         if is_past_date {
-            self.notice = Some(Notice::Plain("done-past-date"));
+            self.overlay.notice = Some(Notice::Plain("done-past-date"));
         }
         // A refusal would wipe out what is said about money, whereas a notice only covers the refusal until a key.
         notices
             .sort_by_key(|notice| matches!(notice, TerminalNotice::PartApproved(_) | TerminalNotice::FoundCharged(_)));
         for notice in notices {
-            self.show_terminal_notice(notice);
+            self.overlay.show_terminal_notice(notice);
         }
         if view.lines.is_empty() {
             self.selected = None;
-        }
-    }
-
-    fn show_terminal_notice(&mut self, notice: TerminalNotice) {
-        match notice {
-            TerminalNotice::PartApproved(amount) => self.notice = Some(Notice::Amount("done-part-approved", amount)),
-            TerminalNotice::FoundCharged(amount) => self.notice = Some(Notice::Amount("done-found-charged", amount)),
-            TerminalNotice::SlipNotPrinted => drop(self.refuse("slip_not_printed", None)),
-            TerminalNotice::NotSettled => drop(self.refuse("not_settled", None)),
         }
     }
 
@@ -56,32 +48,39 @@ impl Screen {
             TillCommand::Train { on: true } => self.show_training_switch("done-training"),
             TillCommand::Train { on: false } => self.show_training_switch("done-training-ended"),
 
-            TillCommand::Scan { .. } if reply.promotion.is_some() => self.finish_form(Notice::Plain("done-code")),
+            TillCommand::Scan { .. } if reply.promotion.is_some() => {
+                self.overlay.finish_form(Notice::Plain("done-code"))
+            }
             TillCommand::Scan { .. }
             | TillCommand::AddTickets(_)
             | TillCommand::Weigh { .. }
             | TillCommand::Sell { .. }
             | TillCommand::RepeatLast
             | TillCommand::VoidLine { .. } => self.show_last_line(),
-            TillCommand::Customer { .. } => self.finish_form(Notice::Plain("done-customer")),
-            TillCommand::RemoveCustomer => self.finish_form(Notice::Plain("done-no-customer")),
-            TillCommand::RemoveDiscount { .. } => self.finish_form(Notice::Plain("done-no-discount")),
-            TillCommand::Exempt { reason: Some(_) } => self.finish_form(Notice::Plain("done-exempt")),
-            TillCommand::Exempt { reason: None } => self.finish_form(Notice::Plain("done-not-exempt")),
-            TillCommand::NameBuyer(buyer) if buyer.is_empty() => self.finish_buyer_form("done-no-buyer"),
-            TillCommand::NameBuyer(_) => self.finish_buyer_form("done-buyer"),
-            TillCommand::DeclareCorrection(_) => self.finish_form(Notice::Plain("done-correction")),
-            TillCommand::CheckPrice { .. } => self.show_price(reply),
-            TillCommand::CheckStock { .. } => self.show_stock(reply),
-            TillCommand::PayDebt { .. } => self.continue_payment(None),
-            TillCommand::Order(command) => self.show_order_result(command, reply),
+            TillCommand::Customer { .. } => self.overlay.finish_form(Notice::Plain("done-customer")),
+            TillCommand::RemoveCustomer => self.overlay.finish_form(Notice::Plain("done-no-customer")),
+            TillCommand::RemoveDiscount { .. } => self.overlay.finish_form(Notice::Plain("done-no-discount")),
+            TillCommand::Exempt { reason: Some(_) } => self.overlay.finish_form(Notice::Plain("done-exempt")),
+            TillCommand::Exempt { reason: None } => self.overlay.finish_form(Notice::Plain("done-not-exempt")),
+            TillCommand::NameBuyer(buyer) if buyer.is_empty() => self.overlay.finish_buyer_form("done-no-buyer"),
+            TillCommand::NameBuyer(_) => self.overlay.finish_buyer_form("done-buyer"),
+            TillCommand::DeclareCorrection(_) => self.overlay.finish_form(Notice::Plain("done-correction")),
+            TillCommand::CheckPrice { .. } => self.overlay.show_price(reply),
+            TillCommand::CheckStock { .. } => self.overlay.show_stock(reply),
+            TillCommand::PayDebt { .. } => self.overlay.continue_payment(None),
+            TillCommand::Order(command) => {
+                self.selected = None;
+                self.overlay.show_order_result(command, reply);
+            }
             TillCommand::Explain => self.show_explanation(view, reply),
 
-            TillCommand::Pay { .. } if stays_open => self.continue_payment(debit_notice("done-taken", &reply)),
-            TillCommand::Burn { .. } if stays_open => self.continue_payment(debit_notice("done-points", &reply)),
-            TillCommand::GiveBack if stays_open => self.show_given_back(&reply),
-            TillCommand::Tip { .. } => self.continue_payment(None),
-            TillCommand::UndoTender => self.continue_payment(Some(Notice::Plain("done-undone"))),
+            TillCommand::Pay { .. } if stays_open => self.overlay.continue_payment(debit_notice("done-taken", &reply)),
+            TillCommand::Burn { .. } if stays_open => {
+                self.overlay.continue_payment(debit_notice("done-points", &reply))
+            }
+            TillCommand::GiveBack if stays_open => self.overlay.show_given_back(&reply),
+            TillCommand::Tip { .. } => self.overlay.continue_payment(None),
+            TillCommand::UndoTender => self.overlay.continue_payment(Some(Notice::Plain("done-undone"))),
             TillCommand::Pay { .. }
             | TillCommand::ChangeToPoints { .. }
             | TillCommand::Burn { .. }
@@ -92,37 +91,37 @@ impl Screen {
             | TillCommand::TakeOut { .. }
             | TillCommand::SettleConflict { .. } => self.show_closed(reply),
 
-            TillCommand::Cancel => self.finish_with_receipt("done-cancelled", &reply),
-            TillCommand::Park { .. } => self.finish_with_receipt("done-parked", &reply),
-            TillCommand::Reprint { .. } => self.finish_with_receipt("done-reprinted", &reply),
-            TillCommand::MailReceipt { .. } => self.finish_with_receipt("done-mailed", &reply),
+            TillCommand::Cancel => self.overlay.finish_with_receipt("done-cancelled", &reply),
+            TillCommand::Park { .. } => self.overlay.finish_with_receipt("done-parked", &reply),
+            TillCommand::Reprint { .. } => self.overlay.finish_with_receipt("done-reprinted", &reply),
+            TillCommand::MailReceipt { .. } => self.overlay.finish_with_receipt("done-mailed", &reply),
             TillCommand::SelfService(_) => self.show_served(reply),
             TillCommand::Recall { .. } => self.show_recalled(reply),
-            TillCommand::ListParked => self.show_parked(reply),
-            TillCommand::ListReceipts => self.show_receipts(reply),
+            TillCommand::ListParked => self.overlay.show_parked(reply),
+            TillCommand::ListReceipts => self.overlay.show_receipts(self.purpose, reply),
 
-            TillCommand::FindSale { .. } => self.show_found_sale(reply),
-            TillCommand::PlanReturn { .. } => self.show_planned_refund(reply),
-            TillCommand::PickReturn { data, .. } => self.show_picked_lines(data, reply),
+            TillCommand::FindSale { .. } => self.overlay.show_found_sale(reply),
+            TillCommand::PlanReturn { .. } => self.overlay.show_planned_refund(reply),
+            TillCommand::PickReturn { data, .. } => self.overlay.show_picked_lines(data, reply),
             TillCommand::Exchange { .. } | TillCommand::BuyBack { .. } => {
-                self.finish_form(Notice::Plain("done-exchange"))
+                self.overlay.finish_form(Notice::Plain("done-exchange"))
             }
 
             TillCommand::MoveCash { kind, amount, .. } => {
                 let text = if kind.goes_out() { "done-cash-out" } else { "done-cash-in" };
-                self.finish_form(Notice::Amount(text, *amount));
+                self.overlay.finish_form(Notice::Amount(text, *amount));
             }
-            TillCommand::OpenDrawer { .. } => self.finish_form(Notice::Plain("done-drawer")),
-            TillCommand::Count { counted } => self.show_count(counted, &reply),
-            TillCommand::ReportX => self.show_x_report(reply),
-            TillCommand::CloseShift { .. } => self.show_z_report(reply),
+            TillCommand::OpenDrawer { .. } => self.overlay.finish_form(Notice::Plain("done-drawer")),
+            TillCommand::Count { counted } => self.overlay.show_count(counted, &reply, self.scripted),
+            TillCommand::ReportX => self.overlay.show_x_report(reply),
+            TillCommand::CloseShift { .. } => self.overlay.show_z_report(reply),
 
             TillCommand::Discount { .. }
             | TillCommand::ChangePrice { .. }
             | TillCommand::ToggleReturn
             | TillCommand::CancelExchange
             | TillCommand::ReturnByFiscalCode { .. }
-            | TillCommand::Lock { .. } => self.page = ScreenPage::Base,
+            | TillCommand::Lock { .. } => self.overlay.page = ScreenPage::Base,
 
             TillCommand::ChangeQuantity { .. }
             | TillCommand::Paper { .. }
@@ -137,24 +136,60 @@ impl Screen {
 
     fn reset_sign_on(&mut self) {
         self.sign_on = FormDialog::new(self.sign_on.kind);
-        self.page = ScreenPage::Base;
+        self.overlay.page = ScreenPage::Base;
     }
 
     fn show_signed_off(&mut self) {
         self.reset_sign_on();
-        self.notice = Some(Notice::Plain("done-signed-off"));
+        self.overlay.notice = Some(Notice::Plain("done-signed-off"));
     }
 
     fn show_training_switch(&mut self, text: &'static str) {
         self.sign_on = FormDialog::default();
-        self.finish_form(Notice::Plain(text));
+        self.overlay.finish_form(Notice::Plain(text));
     }
 
     fn show_last_line(&mut self) {
         self.touch.keyboard = None;
         self.selected = None;
-        if self.page == ScreenPage::Payment {
-            self.page = ScreenPage::Base;
+        if self.overlay.page == ScreenPage::Payment {
+            self.overlay.page = ScreenPage::Base;
+        }
+    }
+
+    fn show_explanation(&mut self, view: &TillView, reply: TillReply) {
+        let line = self.current_line(view).map(|line| line.line);
+        self.overlay.report(InfoDialog::Explained(reply.explained.unwrap_or_default(), line));
+    }
+
+    pub(in crate::screen) fn show_closed(&mut self, reply: TillReply) {
+        self.touch.closed_delivery = std::mem::take(&mut self.touch.delivery);
+        // The form would cover the change.
+        let has_change = reply.receipt.as_ref().is_some_and(|receipt| receipt.change.is_positive());
+        let asks_address =
+            self.touch.closed_delivery == ReceiptDelivery::Mail && !has_change && reply.returned.is_none();
+        self.closed = reply.receipt;
+        self.overlay.page =
+            if asks_address { ScreenPage::Form(FormDialog::new(FormKind::Mail)) } else { ScreenPage::Base };
+    }
+
+    fn show_recalled(&mut self, reply: TillReply) {
+        // The terminal may have taken the payment whose answer was lost.
+        self.closed = reply.receipt;
+        self.overlay.page = ScreenPage::Base;
+        if !reply.notes.is_empty() {
+            self.overlay.report(InfoDialog::Notes(reply.notes));
+        }
+    }
+}
+
+impl Overlay {
+    fn show_terminal_notice(&mut self, notice: TerminalNotice) {
+        match notice {
+            TerminalNotice::PartApproved(amount) => self.notice = Some(Notice::Amount("done-part-approved", amount)),
+            TerminalNotice::FoundCharged(amount) => self.notice = Some(Notice::Amount("done-found-charged", amount)),
+            TerminalNotice::SlipNotPrinted => drop(self.refuse("slip_not_printed", None)),
+            TerminalNotice::NotSettled => drop(self.refuse("not_settled", None)),
         }
     }
 
@@ -168,11 +203,6 @@ impl Screen {
         if let Some((item, stock)) = reply.item.zip(reply.stock) {
             self.report(InfoDialog::Stock { item, stock });
         }
-    }
-
-    fn show_explanation(&mut self, view: &TillView, reply: TillReply) {
-        let line = self.current_line(view).map(|line| line.line);
-        self.report(InfoDialog::Explained(reply.explained.unwrap_or_default(), line));
     }
 
     fn continue_payment(&mut self, notice: Option<Notice>) {
@@ -192,25 +222,6 @@ impl Screen {
     fn show_given_back(&mut self, reply: &TillReply) {
         let notice = debit_notice("done-taken", reply).unwrap_or(Notice::Plain("done-given-back"));
         self.continue_payment(Some(notice));
-    }
-
-    pub(in crate::screen) fn show_closed(&mut self, reply: TillReply) {
-        self.touch.closed_delivery = std::mem::take(&mut self.touch.delivery);
-        // The form would cover the change.
-        let has_change = reply.receipt.as_ref().is_some_and(|receipt| receipt.change.is_positive());
-        let asks_address =
-            self.touch.closed_delivery == ReceiptDelivery::Mail && !has_change && reply.returned.is_none();
-        self.closed = reply.receipt;
-        self.page = if asks_address { ScreenPage::Form(FormDialog::new(FormKind::Mail)) } else { ScreenPage::Base };
-    }
-
-    fn show_recalled(&mut self, reply: TillReply) {
-        // The terminal may have taken the payment whose answer was lost.
-        self.closed = reply.receipt;
-        self.page = ScreenPage::Base;
-        if !reply.notes.is_empty() {
-            self.report(InfoDialog::Notes(reply.notes));
-        }
     }
 
     fn show_found_sale(&mut self, reply: TillReply) {
@@ -234,12 +245,12 @@ impl Screen {
         }
     }
 
-    fn show_receipts(&mut self, reply: TillReply) {
+    fn show_receipts(&mut self, purpose: ListPurpose, reply: TillReply) {
         let receipts = reply.receipts.unwrap_or_default();
         if receipts.is_empty() {
             self.refuse("nothing_to_print", None);
         } else {
-            self.page = ScreenPage::List(ListDialog::of(ListChoices::Receipts { receipts, purpose: self.purpose }));
+            self.page = ScreenPage::List(ListDialog::of(ListChoices::Receipts { receipts, purpose }));
         }
     }
 
@@ -256,10 +267,10 @@ impl Screen {
         }
     }
 
-    fn show_count(&mut self, counted: &CountedCash, reply: &TillReply) {
+    fn show_count(&mut self, counted: &CountedCash, reply: &TillReply, is_scripted: bool) {
         let over_short = reply.over_short;
         // The keys of a script must mean the same whatever the till suspects.
-        let causes = if self.scripted { Vec::new() } else { reply.causes.clone() };
+        let causes = if is_scripted { Vec::new() } else { reply.causes.clone() };
         let closes_shift = matches!(&self.page, ScreenPage::Count(dialog) if dialog.closing);
         if closes_shift {
             let open_checks = reply.open_checks.clone();

@@ -62,7 +62,7 @@ impl TopBar {
 
 fn places(source: &PageSource<'_>) -> Vec<TouchButton> {
     let view = source.view;
-    let current = match &source.screen.page {
+    let current = match &source.screen.overlay.page {
         ScreenPage::List(list) if matches!(list.choices, ListChoices::Parked(_)) => BarPlace::Parked,
         ScreenPage::Menu { menu: CashierMenu::Returns, .. } | ScreenPage::Back(_) => BarPlace::Returns,
         ScreenPage::Menu { menu: CashierMenu::Cashier, .. } => BarPlace::More,

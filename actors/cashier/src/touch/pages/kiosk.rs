@@ -84,7 +84,7 @@ pub(super) fn page(source: &PageSource<'_>, stage: KioskStage) -> String {
         languages: Language::ALL.map(language).into(),
         heading: texts.tr(if rows.is_empty() { "tap-scan-first" } else { "tap-scan-next" }),
         hint: texts.tr(if source.board.tabs.is_empty() { "tap-cards-only" } else { "tap-no-barcode" }),
-        message: screen.refusal().map(|refusal| customer_message(source, refusal)),
+        message: screen.overlay.refusal().map(|refusal| customer_message(source, refusal)),
         count: item_count(source, lines),
         saving: display::saving(source, view.discount).filter(|_| !rows.is_empty()),
         call: call.map(|call| CallNotice { text: call_for_customer(source, call), staff: staff_button(source) }),

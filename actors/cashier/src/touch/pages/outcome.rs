@@ -52,7 +52,7 @@ pub(super) fn paid(source: &PageSource<'_>, model: &ViewModel) -> Option<TouchSh
     rows.extend(notes.into_iter().filter(|note| !note.is_empty()).map(|note| SheetRow::Text(capitalised(note))));
     rows.extend(receipt_code(source).map(SheetRow::Picture));
 
-    let wants_mail = screen.touch.closed_delivery == ReceiptDelivery::Mail && screen.notice.is_none();
+    let wants_mail = screen.touch.closed_delivery == ReceiptDelivery::Mail && screen.overlay.notice.is_none();
     let mail = source.action("tap-mail", CashierAction::Mail).icon("mail");
     let next = source.button(if source.product.page.is_some() { "tap-ok" } else { "tap-next-sale" }, &ScreenTap::Home);
     let ways = vec![

@@ -135,7 +135,7 @@ pub(super) fn of_cashier(source: &PageSource<'_>, model: &ViewModel) -> Option<T
     let PageSource { screen, view, .. } = source;
     let stage = screen.stage(view);
     let Some(dialog) = &model.dialog else { return outcome::paid(source, model) };
-    let mut sheet = match (stage, &screen.page) {
+    let mut sheet = match (stage, &screen.overlay.page) {
         _ if screen.help.is_some() => TouchSheet { has_two_columns: true, ..TouchSheet::of_dialog(dialog) },
         (ScreenStage::Terminal { lost: false }, _) => return Some(outcome::at_terminal(source)),
         (ScreenStage::Menu, ScreenPage::Menu { menu, .. }) => self::menu(source, dialog, *menu),

@@ -41,7 +41,7 @@ pub(super) fn of_stage(source: &PageSource<'_>, stage: ScreenStage) -> Vec<Touch
         let is_last = screen.open_form_at(stage).is_none_or(|form| form.is_at_last_question());
         source.button(if is_last { "tap-done" } else { "tap-next" }, &ScreenTap::Next).dark()
     };
-    match (stage, &screen.page) {
+    match (stage, &screen.overlay.page) {
         _ if screen.help.is_some() => vec![close()],
         (ScreenStage::Stopped, _) => Vec::new(),
         (ScreenStage::SignOn, _) if view.mode == TillMode::Locked => vec![key("tap-other-operator", "Up"), next()],
@@ -51,7 +51,7 @@ pub(super) fn of_stage(source: &PageSource<'_>, stage: ScreenStage) -> Vec<Touch
             vec![back(), key("tap-to-sum", "+"), source.button("tap-next", &ScreenTap::Next).dark()]
         }
         (ScreenStage::Count, _) => vec![back(), next()],
-        (ScreenStage::Asking, _) => match screen.asking.as_ref().map(|asking| &asking.ask) {
+        (ScreenStage::Asking, _) => match screen.prompt.asking.as_ref().map(|asking| &asking.ask) {
             Some(TillPrompt::Age { .. } | TillPrompt::Clock { .. }) => {
                 vec![source.button("tap-no", &ScreenTap::Back).dark(), key("tap-yes", "y")]
             }

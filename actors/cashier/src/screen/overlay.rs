@@ -1,11 +1,13 @@
-//! Unread refusals: which are shown, and when they go away.
+//! What is shown over the sale: the open page, a notice, and the refusals that were not read yet.
+
+use std::collections::VecDeque;
 
 use domain::sale_error::ErrorDetails;
 use messages::v1::till::TillCommand;
 use tui::input::ScreenEffect;
 
-use super::Screen;
 use super::run::CODE_DIGITS_MIN;
+use super::{Notice, ScreenPage};
 
 /// Most unread refusals; in a longer run the oldest are dropped.
 const REFUSALS_MAX: usize = 20;
@@ -28,7 +30,37 @@ pub struct UnreadError {
     pub keyed: bool,
 }
 
-impl Screen {
+#[derive(Clone, Debug, Default)]
+pub struct Overlay {
+    pub(crate) page: ScreenPage,
+    pub(crate) notice: Option<Notice>,
+    refusals: VecDeque<UnreadError>,
+}
+
+impl Overlay {
+    /// Returns the newest unread refusal.
+    pub fn refusal(&self) -> Option<&UnreadError> {
+        self.refusals.back()
+    }
+
+    pub fn refusals_unread(&self) -> usize {
+        self.refusals.len()
+    }
+
+    /// Unlike [`Screen::open`](super::Screen::open), it keeps the input line.
+    pub(super) fn turn_to(&mut self, page: ScreenPage) -> Option<ScreenEffect> {
+        self.page = page;
+        None
+    }
+
+    pub(super) fn take_refusal(&mut self) -> Option<UnreadError> {
+        self.refusals.pop_back()
+    }
+
+    pub(super) fn clear_refusals(&mut self) {
+        self.refusals.clear();
+    }
+
     /// Shows a refusal by the screen itself; even its English text comes from the locale files.
     pub(super) fn refuse(&mut self, code: &str, subject: Option<String>) -> Option<ScreenEffect> {
         self.show(UnreadError {
@@ -54,15 +86,6 @@ impl Screen {
     pub(crate) fn visible_refusals(&self) -> impl Iterator<Item = &UnreadError> {
         let older = self.refusals.iter().rev().skip(1).filter(|refusal| refusal.code != REMINDER);
         self.refusal().into_iter().chain(older).take(SHOWN_MAX)
-    }
-
-    /// Dismisses all refusals; in a script only the newest. False if there were none.
-    pub(super) fn dismiss(&mut self) -> bool {
-        let had_any = self.refusals.pop_back().is_some();
-        if !self.scripted {
-            self.refusals.clear();
-        }
-        had_any
     }
 
     /// A scan has succeeded. Cashiers scan without looking, so unsold goods and faults of devices stay on the screen.
