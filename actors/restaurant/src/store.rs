@@ -3,15 +3,14 @@
 use std::fmt::Display;
 use std::sync::Arc;
 
-use db::bulk::{self, UpsertSpec};
 use db::database::Database;
-use db::writes::Writes;
+use db::records::RecordBatch;
 use db::{QueryExt, RawSql, SelectExt};
 use messages::codec::{from_body, to_body};
 use messages::v1::kitchen::{KitchenTicket, KitchenTicketId};
 use migrations::restaurant::record;
 use runtime::clock::TrustedTime;
-use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, Value};
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, Value};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use uuid::Uuid;
@@ -25,7 +24,6 @@ use crate::order::Order;
 const COMMAND_RETENTION_MS: i64 = 35 * 24 * 3_600_000;
 /// The id of a record that is the only one of its kind.
 pub(crate) const ONLY: &str = "";
-const RECORD: UpsertSpec = UpsertSpec { key: &["kind", "id"], replace: &["body"], ..UpsertSpec::new("record", &[]) };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
@@ -60,60 +58,25 @@ pub(crate) fn decode<T: DeserializeOwned>(body: &[u8]) -> Result<T, DbErr> {
     from_body(body).map_err(|error| DbErr::Custom(error.to_string()))
 }
 
-#[derive(PartialEq, Eq)]
-struct RowKey {
-    kind: RowKind,
-    id: String,
-}
-
-struct PendingRow {
-    key: RowKey,
-    body: Vec<u8>,
-}
-
-/// The writes of one transaction. Every command waits for them, so they reach the database in one trip, as a few
-/// statements whose text seldom changes.
+/// The writes of one transaction.
 #[derive(Default)]
-pub(crate) struct WriteBatch {
-    deleted: Vec<RowKey>,
-    /// They are written after the deletions.
-    stored: Vec<PendingRow>,
-    /// These change other tables than that of the records.
-    statements: Vec<RawSql>,
-}
+pub(crate) struct WriteBatch(RecordBatch<String>);
 
 impl WriteBatch {
     pub(crate) fn is_empty(&self) -> bool {
-        self.deleted.is_empty() && self.stored.is_empty() && self.statements.is_empty()
+        self.0.is_empty()
     }
 
     pub(crate) fn push(&mut self, statement: RawSql) {
-        self.statements.push(statement);
+        self.0.push(statement);
     }
 
     pub(crate) fn put(&mut self, kind: RowKind, id: impl Display, record: &impl Serialize) {
-        self.stored.push(PendingRow { key: RowKey { kind, id: id.to_string() }, body: to_body(record) });
+        self.0.put(kind.into(), id.to_string(), to_body(record));
     }
 
     pub(crate) fn delete(&mut self, kind: RowKind, id: impl Display) {
-        let key = RowKey { kind, id: id.to_string() };
-        self.stored.retain(|record| record.key != key);
-        self.deleted.push(key);
-    }
-
-    async fn write(self, transaction: &DatabaseTransaction) -> Result<(), DbErr> {
-        let mut writes = Writes::new(transaction);
-        for keys in self.deleted.chunk_by(|one, other| one.kind == other.kind) {
-            let ids = serde_json::Value::from_iter(keys.iter().map(|key| key.id.as_str()));
-            let delete = "DELETE FROM record WHERE kind = $1 AND id IN (SELECT value FROM json_each($2))";
-            writes.add(db::sql(delete, [keys[0].kind.into(), ids.to_string().into()])).await?;
-        }
-        let row = |PendingRow { key, body }| [key.kind.into(), key.id.into(), body.into()];
-        bulk::add(&mut writes, &RECORD, self.stored.into_iter().flat_map(row).collect()).await?;
-        for statement in self.statements {
-            writes.add(statement).await?;
-        }
-        writes.flush().await
+        self.0.delete(kind.into(), id.to_string());
     }
 
     /// Stores what differs between two floors. With a `version`, the changed orders get it.
@@ -242,7 +205,7 @@ impl OrderStore {
     ///
     /// # Panics
     /// If that is not certain: the actor is then rebuilt from what the database really holds.
-    pub(crate) async fn commit(&self, batch: WriteBatch) -> Result<(), DbErr> {
+    pub(crate) async fn commit(&self, WriteBatch(batch): WriteBatch) -> Result<(), DbErr> {
         if batch.is_empty() {
             return Ok(());
         }

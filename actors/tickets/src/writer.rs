@@ -7,8 +7,8 @@ use std::sync::Arc;
 
 use actix::Message;
 use db::database::Database;
+use db::records::RecordBatch;
 use db::trail::TrailAction;
-use db::writes::Writes;
 use db::{QueryExt, RawSql};
 use domain::business_day::DayRule;
 use futures_util::TryStreamExt;
@@ -23,7 +23,7 @@ use sea_orm::{ColumnTrait, DbBackend, DbErr, EntityTrait, FromQueryResult, Query
 use tokio::sync::oneshot;
 
 use crate::VenueTime;
-use crate::tables::StoredTable;
+use crate::tables::NamedTable;
 use crate::ticket_error::TicketError;
 
 /// The mailbox has room for several requests from each of a few hundred tills and gates.
@@ -33,7 +33,7 @@ const ROWS_AT_ONCE_MAX: usize = 500;
 
 pub trait WriterState: Default + Unpin + 'static {
     /// Returns each table with its kind in the database.
-    fn tables(&mut self) -> Vec<(&'static str, &mut dyn StoredTable)>;
+    fn tables(&mut self) -> Vec<NamedTable<'_>>;
     /// The tables have been read: build what follows from them.
     fn loaded(&mut self, now: VenueTime);
     /// This comes before [`WriterState::loaded`] and before each step, because the owner may change the rule.
@@ -169,28 +169,24 @@ pub async fn load<S: WriterState>(database: &Database, clock: &Clock) -> Result<
 
 impl<S: WriterState> StateWriter<S> {
     async fn store(&mut self) -> Result<(), DbErr> {
-        let mut statements = self.state.statements();
-        let mut rows = Vec::new();
+        let mut batch = RecordBatch::default();
+        for statement in self.state.statements() {
+            batch.push(statement);
+        }
         for (kind, table) in self.state.tables() {
             for (id, body) in table.changes() {
                 match body {
-                    Some(body) => rows.push([kind.into(), id.into(), body.into()]),
-                    None => statements
-                        .push(db::sql("DELETE FROM record WHERE kind = $1 AND id = $2", [kind.into(), id.into()])),
+                    Some(body) => batch.put(kind, id, body),
+                    None => batch.delete(kind, id),
                 }
             }
         }
-        statements.extend(inserts("INSERT OR REPLACE INTO record", rows));
-        if statements.is_empty() {
+        if batch.is_empty() {
             return Ok(());
         }
 
         let transaction = self.database.begin().await?;
-        let mut writes = Writes::new(&transaction);
-        for statement in statements {
-            writes.add(statement).await?;
-        }
-        writes.flush().await?;
+        batch.write(&transaction).await?;
         transaction.commit().await
     }
 

@@ -17,7 +17,7 @@ pub(super) const PAIR: &str = "pair";
 pub(super) const UNPAIR: &str = "unpair";
 
 #[derive(Deserialize)]
-pub(super) struct ScreenForm {
+pub(super) struct PairingForm {
     /// It is the role of the screen that is to be paired.
     role: String,
     /// It is the id of the screen that is to be revoked.
@@ -93,7 +93,7 @@ pub(super) async fn carry_out(
     page: &Page<OperateTills, StoresState>,
     till: &TillRecord,
     action: &str,
-    form: &ScreenForm,
+    form: &PairingForm,
 ) -> Result<Result<ScreensChange, OutcomeNotice>, HttpError> {
     let who = &page.principal.name;
     let address = till.address();

@@ -59,7 +59,7 @@ pub(super) struct TillRecordForm {
     action: String,
     name: String,
     language: String,
-    screen: screens::ScreenForm,
+    screen: screens::PairingForm,
 }
 
 fn values<R>(page: &Page<R, StoresState>, till: &TillRecord) -> FormData {

@@ -123,7 +123,15 @@ pub async fn write(transaction: &DatabaseTransaction, spec: &UpsertSpec, values:
 
 /// Like [`write`], as part of a batch of writes.
 pub async fn add(writes: &mut Writes<'_>, spec: &UpsertSpec, values: Vec<Value>) -> Result<(), DbErr> {
-    add_rows(writes, BulkStatement::Upsert(spec), ColumnarRows::new(values, spec.width())).await
+    add_custom(writes, BulkStatement::Upsert(spec), values).await
+}
+
+pub(crate) async fn add_custom(
+    writes: &mut Writes<'_>,
+    statement: BulkStatement<'_>,
+    values: Vec<Value>,
+) -> Result<(), DbErr> {
+    add_rows(writes, statement, ColumnarRows::new(values, statement.width())).await
 }
 
 /// The statement may run several times, each for a part of the rows.

@@ -21,6 +21,7 @@ pub mod partitions;
 mod positional_row;
 pub mod postgres;
 mod query;
+pub mod records;
 mod schema;
 #[cfg(feature = "scratch")]
 pub mod scratch;

@@ -4,9 +4,10 @@ use domain::promotion::{CombineMode, Condition, Promotion, PromotionLimits};
 use domain::validation::ValidationError;
 use domain::word::word_of;
 use domain::{require, validation_error};
+use serde::Deserialize;
 use serde_json::{Value, json};
 use strum::VariantArray;
-use web::forms::lenient::Lenient;
+use web::forms::lenient::{self, Lenient};
 use web::forms::picker::GOODS_OPTIONS;
 use web::forms::{self, Field, FieldKind, Form, button, choice, text};
 use web::http_error::HttpError;
@@ -246,6 +247,15 @@ pub(super) async fn read(
     read_promotion(book, l10n, id, kind, form, &Value::Object(values)).await.map_err(|error| refusal(l10n, error))
 }
 
+#[derive(Deserialize)]
+struct PromotionLists {
+    /// Only the page asks for this. A program may name a group that it makes later.
+    checks_names: bool,
+    customers: String,
+    goods: String,
+    except: String,
+}
+
 async fn read_promotion(
     book: &PromotionBook,
     l10n: &Localizer,
@@ -255,17 +265,17 @@ async fn read_promotion(
     values: &Value,
 ) -> Result<Promotion, BookError> {
     let pairs = &form.pairs;
-    // Only the page asks for this. A program may name a group that it makes later.
-    if !text(pairs, "checks_names").is_empty() && !text(pairs, "customers").is_empty() {
+    let lists: PromotionLists = lenient::read(pairs);
+    if lists.checks_names && !lists.customers.is_empty() {
         let known = places::audiences(book).await?;
-        if let Some(name) = typed::list(text(pairs, "customers"), &[',']).find(|name| !known.contains(*name)) {
+        if let Some(name) = typed::list(&lists.customers, &[',']).find(|name| !known.contains(*name)) {
             return Err(validation_error!("customers", "bad-audience", given = name).into());
         }
     }
     let offer = json!({ kind.name: kinds::read(book, l10n, kind.inputs, values).await? });
     let offer = serde_json::from_value(offer).map_err(|error| validation_error!("", "bad-number", given = error))?;
-    let goods = goods::read(book, "goods", text(pairs, "goods")).await?;
-    let except = goods::read(book, "except", text(pairs, "except")).await?;
+    let goods = goods::read(book, "goods", &lists.goods).await?;
+    let except = goods::read(book, "except", &lists.except).await?;
 
     let whole_number = |name| typed::whole(name, text(pairs, name));
     let limits = PromotionLimits {
