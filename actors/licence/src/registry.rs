@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use db::database::Database;
+use db::json::{from_json, to_json};
 use db::trail::{self, Redo, TrailAction};
 use db::{Executor, QueryExt, SelectExt};
 use domain::ids::{StoreId, TillId};
@@ -20,7 +21,7 @@ use crate::keys::SecretKey;
 use crate::pool::{PoolError, SeatPool, StoreShare};
 use crate::reason::LicenceReason;
 use crate::signed::Signed;
-use crate::state::{self, from_json, to_json};
+use crate::state::{self};
 
 const POOL: &str = "pool";
 const AREA: &str = crate::RECOVERY.area;
@@ -226,7 +227,7 @@ async fn load_share(db: &dyn Executor, store: Option<&StoreId>) -> Result<Option
 }
 
 async fn save_share(db: &dyn Executor, share: &StoreShare) -> Result<(), DbErr> {
-    let row = Model { store: share.store.to_string(), until_ms: share.until_ms, body: to_json(share)? };
+    let row = Model { store: share.store.to_string(), until_ms: share.until_ms, body: to_json(share) };
     let replace = OnConflict::column(Column::Store).update_columns([Column::UntilMs, Column::Body]).to_owned();
     Entity::insert(row.into_active_model()).on_conflict(replace).execute(db).await.map(drop)
 }

@@ -3,6 +3,7 @@
 use chrono::{DateTime, FixedOffset};
 use db::QueryExt;
 use db::database::Database;
+use db::json::to_json;
 use domain::customer_order::{CustomerOrder, CustomerOrderView, OrderEntry, OrderEntryKind};
 use domain::sale_error::SaleError;
 use domain::validation::ValidationError;
@@ -12,7 +13,7 @@ use sea_orm::{DatabaseTransaction, DbErr};
 use serde::Serialize;
 
 use crate::ports::StockOnHand;
-use crate::records::{self, OrderStage, to_json};
+use crate::records::{self, OrderStage};
 use crate::reservations;
 
 #[derive(Debug)]

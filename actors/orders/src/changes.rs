@@ -3,6 +3,7 @@
 //! Each change goes to the log of changes and to the trail (OD-4).
 
 use db::changes::LoggedChange;
+use db::json::to_json;
 use db::trail::Redo;
 use db::{QueryExt, counters};
 use domain::customer_order::{CustomerOrder, CustomerOrderKind, CustomerOrderStatus, OrderEntry, OrderEntryKind};
@@ -22,7 +23,7 @@ use uuid::Uuid;
 
 use crate::book::{OrderBook, OrderBookError};
 use crate::pricing::{OrderCatalogue, OrderRequest};
-use crate::records::{self, to_json, without_entries};
+use crate::records::{self, without_entries};
 use crate::{RECOVERY, holds, reservations};
 
 const REDO: &str = "customer_order";

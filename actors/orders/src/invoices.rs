@@ -5,6 +5,7 @@
 use chrono::NaiveDate;
 use db::changes::LoggedChange;
 use db::filter::SqlFilter;
+use db::json::{from_json, to_json};
 use db::trail::Redo;
 use db::{Executor, QueryExt, counters};
 use domain::customer_order::OrderCustomer;
@@ -28,7 +29,7 @@ use web::rights::StoreScope;
 
 use crate::RECOVERY;
 use crate::book::{OrderBook, OrderBookError};
-use crate::records::{self, from_json, to_json};
+use crate::records::{self};
 
 const REDO: &str = "customer_invoice";
 const COUNTER: &str = "customer_invoice";
@@ -195,7 +196,7 @@ impl OrderBook {
         request: InvoiceRequest,
     ) -> Result<CustomerInvoice, OrderBookError> {
         let receipt = find_receipt(&self.database.reader, stores, &request.receipt).await?;
-        if receipt.pays_debt() || receipt.moves_deposit() {
+        if receipt.moves_only_money() {
             return Err(validation_error!("receipt", "bad-only-money").into());
         }
         request.check()?;

@@ -2,6 +2,7 @@
 
 use chrono::NaiveDate;
 use db::filter::SqlFilter;
+use db::json::from_json;
 use db::{Executor, QueryExt};
 use domain::customer_order::{
     CustomerOrder, CustomerOrderKind, CustomerOrderStatus, CustomerOrderSummary, OrderCustomer,
@@ -10,8 +11,7 @@ use domain::money::Money;
 use domain::search::{SearchText, fold};
 use schemars::JsonSchema;
 use sea_orm::{DbErr, FromQueryResult};
-use serde::de::DeserializeOwned;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use uuid::Uuid;
 
 const PHONE_DIGITS_MIN: usize = 7;
@@ -51,14 +51,6 @@ impl OrderStage {
             OrderStage::Ended => "ended",
         }
     }
-}
-
-pub(crate) fn to_json(value: &impl Serialize) -> String {
-    serde_json::to_string(value).expect("our values have only texts as keys")
-}
-
-pub(crate) fn from_json<T: DeserializeOwned>(text: &str) -> Result<T, DbErr> {
-    serde_json::from_str(text).map_err(|error| DbErr::Custom(format!("a customer's order cannot be read: {error}")))
 }
 
 pub(crate) fn without_entries(order: &CustomerOrder) -> CustomerOrder {

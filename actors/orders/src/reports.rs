@@ -2,13 +2,13 @@
 
 use db::QueryExt;
 use db::filter::SqlFilter;
+use db::json::from_json;
 use domain::customer_order::CustomerOrderSummary;
 use sea_orm::{DatabaseConnection, DbErr, FromQueryResult};
 use web::report::{
     Report, ReportArguments, ReportBuilder, ReportFuture, ReportScope, ReportSet, ReportSpec, ReportTable,
 };
 
-use crate::records::from_json;
 use crate::rights::ViewOrders;
 
 pub static REPORTS: ReportSet<DatabaseConnection> =

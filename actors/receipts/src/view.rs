@@ -155,7 +155,7 @@ async fn sections(
         let link = page.link("customer-order", "/customer-orders".to_owned());
         about.links.extend(link.map(|(label, list)| (label, format!("{list}/{}", order.id))));
     }
-    if was_printed && !receipt.pays_debt() && !receipt.moves_deposit() {
+    if was_printed && !receipt.moves_only_money() {
         about.links.extend(page.link("invoice", with_query("/invoices", [("receipt", loaded.number().as_str())])));
     }
     about.links.extend(page.link("steps", with_query("/nodes/trace", [("receipt", loaded.number().as_str())])));

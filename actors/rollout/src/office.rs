@@ -6,7 +6,6 @@ pub mod rollouts;
 pub mod watcher;
 
 use sea_orm::DbErr;
-use serde::de::DeserializeOwned;
 use web::texts::{Language, Localizer};
 
 use crate::rules::stages::{STAGES_MAX, StageError};
@@ -46,8 +45,4 @@ impl RolloutError {
             other => l10n.tr(&format!("refused-{}", <&str>::from(other))),
         }
     }
-}
-
-fn from_json<T: DeserializeOwned>(text: &str) -> Result<T, DbErr> {
-    serde_json::from_str(text).map_err(|error| DbErr::Json(error.to_string()))
 }

@@ -1,12 +1,13 @@
 //! Closed periods.
 
 use chrono::{Datelike, NaiveDate};
+use db::json::to_json;
 use db::{Executor, QueryExt};
 use domain::require;
 use domain::validation::ValidationError;
 use sea_orm::DbErr;
 
-use crate::rows::{to_json, values};
+use crate::rows::values;
 use crate::{Stock, StockError, documents, pending_costs, settings, vat_book};
 
 const KEY: &str = "closed";

@@ -15,6 +15,7 @@ mod units;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use db::json::to_json;
 use domain::item::Item;
 use domain::quantity::Quantity;
 use domain::stock::document::{DocumentLine, DocumentState, StockDocument, StockDocumentKind};
@@ -30,7 +31,7 @@ use web::rights::StoreScope;
 use self::matching::RowMatcher;
 use crate::catalogue::{self, ItemFinder, NamesByCode};
 use crate::ports::AddItems;
-use crate::rows::{to_json, unreadable};
+use crate::rows::unreadable;
 use crate::{Stock, StockError, scans, setup};
 
 static INVOICE: ImportKind = ImportKind::new("invoice", &crate::TEXTS, include_str!("invoice/invoice-columns.txt"));

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use db::json::to_json;
 use domain::quantity::Quantity;
 use domain::validation::{ValidationError, check_count};
 use domain::{require, validation_error};
@@ -13,7 +14,7 @@ use sheets::cell::{self, StatedQuantity};
 use sheets::{Row, excerpt};
 
 use crate::catalogue::{self, ItemFinder, NamesByCode};
-use crate::rows::{to_json, unreadable};
+use crate::rows::unreadable;
 use crate::rules::recipe::Recipe;
 use crate::{Stock, StockError, setup};
 

@@ -3,8 +3,6 @@
 use db::Executor;
 use db::filter::SqlFilter;
 use sea_orm::{DbBackend, DbErr, Value};
-use serde::Serialize;
-use serde::de::DeserializeOwned;
 
 /// One `IN` list takes at most this many keys.
 pub(crate) const KEYS_MAX: usize = 500;
@@ -55,14 +53,6 @@ pub(crate) fn in_stores(stores: Option<&[String]>) -> SqlFilter {
 /// PostgreSQL would make the sum a `NUMERIC`.
 pub(crate) fn sum(of: &str) -> String {
     format!("CAST(COALESCE(SUM({of}), 0) AS BIGINT)")
-}
-
-pub(crate) fn to_json(value: &impl Serialize) -> String {
-    serde_json::to_string(value).expect("our values have only texts as keys")
-}
-
-pub(crate) fn from_json<T: DeserializeOwned>(text: &str) -> Result<T, DbErr> {
-    serde_json::from_str(text).map_err(unreadable)
 }
 
 pub(crate) fn unreadable(error: impl std::fmt::Display) -> DbErr {

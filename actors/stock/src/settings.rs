@@ -1,12 +1,11 @@
 //! Named values of the ledger, each stored as JSON.
 
+use db::json::from_json;
 use db::{Executor, QueryExt};
 use migrations::stock::stock_setting;
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{DbErr, EntityTrait, Set};
 use serde::de::DeserializeOwned;
-
-use crate::rows::from_json;
 
 pub(crate) async fn read<T: DeserializeOwned + Default>(db: &dyn Executor, key: &str) -> Result<T, DbErr> {
     let row: Option<stock_setting::Model> = stock_setting::Entity::find_by_id(key).fetch_row(db).await?;

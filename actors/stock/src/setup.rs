@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use db::bulk::{self, UpsertSpec};
+use db::json::{from_json, to_json};
 use db::lookup::{KeyedSelect, LookupSpec};
 use db::{Executor, QueryExt, SelectExt};
 use domain::ids::StoreId;
@@ -20,7 +21,7 @@ use web::rights::StoreScope;
 
 use crate::recovery::late_recipes;
 use crate::recovery::setup::SetupStep;
-use crate::rows::{KEYS_MAX, from_json, in_keys, row, to_json, values};
+use crate::rows::{KEYS_MAX, in_keys, row, values};
 use crate::rules::recipe::{Recipe, Recipes};
 use crate::rules::supply::MarginRule;
 use crate::{Stock, StockError, StockTransaction, ledger, offers, settings};

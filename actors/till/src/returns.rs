@@ -128,7 +128,7 @@ impl Till {
         if sale.lines.iter().any(|sold| !sold.voided && sold.ticket.is_none() && is_requested(sold.line)) {
             require_return_period(till_state, till_state.now() - sale.at)?;
         }
-        if sale.moves_deposit() || sale.pays_debt() {
+        if sale.moves_only_money() {
             return Err(refused(SaleError::MoneyNotReturned));
         }
         if lines.iter().any(|requested| sale.lines.iter().any(|sold| sold.line == requested.line && sold.load)) {

@@ -13,6 +13,7 @@ pub mod database;
 pub mod filter;
 pub mod frozen;
 pub mod incidents;
+pub mod json;
 pub mod lease;
 pub mod lookup;
 pub mod months;

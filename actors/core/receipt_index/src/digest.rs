@@ -43,7 +43,7 @@ pub(crate) struct ReceiptDigest<'a> {
 
 impl<'a> ReceiptDigest<'a> {
     fn of(receipt: &'a Receipt, kind: StoredReceiptKind) -> ReceiptDigest<'a> {
-        let is_revenue = kind.is_closed() && !receipt.moves_deposit() && !receipt.pays_debt();
+        let is_revenue = kind.is_closed() && !receipt.moves_only_money();
         let digest_line = |line: &'a ReceiptLine| DigestLine {
             code: &line.code.0,
             name: &line.name,

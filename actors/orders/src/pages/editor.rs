@@ -1,6 +1,7 @@
 //! The form in which an order is placed or changed.
 
 use actix_web::web::Query;
+use db::json::to_json;
 use domain::customer_order::{CustomerOrder, CustomerOrderKind, OrderCustomer};
 use domain::quantity::Quantity;
 use domain::validation::ValidationError;
@@ -25,7 +26,6 @@ use super::{
 use crate::book::{OrderBook, OrderBookError};
 use crate::changes::request_id;
 use crate::pricing::{OrderRequest, RequestedLine};
-use crate::records::to_json;
 use crate::rights::KeepOrders;
 
 #[derive(Deserialize)]

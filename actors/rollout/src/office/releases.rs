@@ -3,6 +3,7 @@
 use data_encoding::HEXLOWER;
 use db::changes::{self, LoggedChange};
 use db::database::Database;
+use db::json::from_json;
 use db::{Executor, QueryExt, SelectExt};
 use futures_util::{Stream, StreamExt};
 use migrations::rollout::{release_chunk, release_file};
@@ -14,7 +15,7 @@ use sha2::{Digest, Sha256};
 use tokio::time::{Duration, timeout};
 use uuid::Uuid;
 
-use super::{RolloutError, from_json, rollouts};
+use super::{RolloutError, rollouts};
 use crate::local::folder::require_room;
 use crate::release::{HEADER_BYTES_MAX, ReleaseVersion, SignedManifest};
 use crate::wire::{CHUNK_BYTES, ProgramRange};

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use db::changes::{self, LoggedChange};
 use db::database::Database;
+use db::json::from_json;
 use db::{Executor, QueryExt, SelectExt};
 use link::requests::{SOFTWARE, is_ahead};
 use messages::v1::business::Directory;
@@ -15,7 +16,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-use super::{RolloutError, from_json, releases};
+use super::{RolloutError, releases};
 use crate::rules::standing::{ChainFacts, HeardUpgrade, standings};
 use crate::rules::{FailedMachines, MachineStanding, Rollout, RolloutPhase, RolloutPlan, stages};
 use crate::wire::UpgradeReport;

@@ -5,10 +5,11 @@
 use std::io::{BufReader, BufWriter};
 
 use data_encoding::BASE64;
+use db::json::{from_json, to_json};
 use domain::stock::document::StockDocument;
 use sea_orm::DbErr;
 
-use crate::rows::{from_json, to_json, unreadable};
+use crate::rows::unreadable;
 
 const PLAIN_LINES_MAX: usize = 5_000;
 /// This condition in SQL holds for every body that has a place, and for all compressed ones.

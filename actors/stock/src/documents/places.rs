@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use db::json::to_json;
 use db::{Executor, QueryExt};
 use domain::stock::document::{StockDocument, StockDocumentKind};
 use domain::text::name_form;
@@ -13,7 +14,7 @@ use web::texts::{Language, Localizer};
 use super::{body, booking, queries, store};
 use crate::ledger::{self, PostingCause};
 use crate::recovery::setup::SetupStep;
-use crate::rows::{to_json, values};
+use crate::rows::values;
 use crate::rules::StockMovement;
 use crate::rules::document::places::StorePlaces;
 use crate::{Stock, StockError, StockTransaction, settings};

@@ -5,11 +5,12 @@
 use std::collections::BTreeSet;
 
 use db::bulk::UpsertSpec;
+use db::json::{from_json, to_json};
 use db::lookup::KeyedSelect;
 use db::{Executor, QueryExt};
 use sea_orm::{DbErr, FromQueryResult, Value};
 
-use crate::rows::{from_json, to_json, values};
+use crate::rows::values;
 
 /// A store keeps this many revisions, and a new one takes the row of the oldest.
 const KEPT_REVISIONS: i64 = 256;

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use chrono::NaiveDate;
 use db::bulk::{BulkStatement, RowBuffer, UpsertSpec};
+use db::json::{from_json, to_json};
 use db::lookup::KeyedSelect;
 use db::{Executor, QueryExt};
 use domain::money::Money;
@@ -14,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::sales_pack::{PlainSale, SalesPack};
-use crate::rows::{from_json, to_json, unreadable, values};
+use crate::rows::{unreadable, values};
 use crate::rules::{
     ExpiryLots, MovementEffect, MovementKey, MovementLink, MovementType, StockBalance, StockMovement, StockValue,
 };

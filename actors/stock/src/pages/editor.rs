@@ -5,6 +5,7 @@ mod reading;
 
 use askama::Template;
 use chrono::{DateTime, FixedOffset};
+use db::json::to_json;
 use domain::stock::document::{SpreadRule, StockDocument, StockDocumentKind, WriteOffReason};
 use domain::validation::ValidationError;
 use domain::validation_error;
@@ -170,7 +171,7 @@ struct NamesTemplate {
 
 /// Renders the script that suggests and names items in a form's table.
 pub(super) fn item_script(names: &NamesByCode) -> Result<String, StockError> {
-    Ok(NamesTemplate { names: rows::to_json(names) }.render().map_err(rows::unreadable)?)
+    Ok(NamesTemplate { names: to_json(names) }.render().map_err(rows::unreadable)?)
 }
 
 fn moment_text(context: &StockContext, document: &StockDocument) -> String {

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use actix_web::web::Query;
+use db::json::to_json;
 use domain::money::Price;
 use domain::validation::check_count;
 use domain::validation_error;
@@ -25,7 +26,6 @@ use super::{STOCK, WAITING, error_message, label};
 use crate::StockError;
 use crate::catalogue::NamesByCode;
 use crate::rights::{HandleGoods, ViewQuantities, ViewStock};
-use crate::rows::to_json;
 use crate::stores::waiting::{self, LINES_MAX, ListedDelivery};
 use crate::stores::wire::WaitingDelivery;
 use crate::stores::{StockAtStore, copy};

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use db::json::to_json;
 use db::{Executor, QueryExt};
 use sea_orm::DbErr;
 
-use crate::rows::{to_json, values};
+use crate::rows::values;
 use crate::{Stock, StockError, rebuild, settings};
 
 const STALE_STORES: &str = "stale_stores";

@@ -3,13 +3,14 @@
 use std::collections::{BTreeMap, HashMap};
 
 use db::bulk::UpsertSpec;
+use db::json::{from_json, to_json};
 use db::lookup::KeyedSelect;
 use db::{Executor, QueryExt};
 use domain::numbers::NumberSet;
 use sea_orm::{DbErr, FromQueryResult, Value};
 use trade::feed::{self, FeedPage, TillHead};
 
-use crate::rows::{from_json, to_json, values};
+use crate::rows::values;
 
 /// A cursor has this version until its till is first read.
 pub(crate) const FRESH: i64 = -2;

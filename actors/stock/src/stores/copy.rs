@@ -4,6 +4,7 @@
 use chrono::{DateTime, FixedOffset};
 use db::bulk::{self, UpsertSpec};
 use db::filter::SqlFilter;
+use db::json::to_json;
 use db::{Executor, QueryExt};
 use domain::quantity::Quantity;
 use link::requests;
@@ -13,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use super::wire::{AskStockCopy, StockCopyCursor, StockCopyLists, StockCopyPage, StockCopyRpc};
 use super::{ANSWER_TIMEOUT, StockAtStore, StockSyncError};
-use crate::rows::{to_json, values};
+use crate::rows::values;
 use crate::settings;
 
 const STATE: &str = "copy";

@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use db::json::{from_json, to_json};
 use db::trail::{self, Redo, TrailAction};
 use db::{Executor, QueryExt, SelectExt, keep_existing};
 use domain::require;
@@ -22,7 +23,6 @@ use tokio::sync::Notify;
 use super::wire::{HandInDelivery, HandInDeliveryRpc, WaitingDelivery};
 use super::{ANSWER_TIMEOUT, StockAtStore, StockSyncError, last_restore};
 use crate::StockError;
-use crate::rows::{from_json, to_json};
 use crate::rules::document::check_draft;
 
 /// One page shows them all.

@@ -332,6 +332,11 @@ impl Receipt {
         }
     }
 
+    /// Tells whether it moves a deposit or pays off a debt, and so sells nothing.
+    pub fn moves_only_money(&self) -> bool {
+        self.moves_deposit() || self.pays_debt()
+    }
+
     pub fn pays_debt(&self) -> bool {
         self.accounts.iter().any(|moved| moved.kind == MovementKind::Load && moved.wallet == Wallet::Credit)
     }
