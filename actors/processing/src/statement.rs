@@ -6,14 +6,15 @@
 //!
 //! Must never: block the writer. It reads only committed blocks, and a large book in parts.
 
+use chrono::DateTime;
 use messages::codec::from_body;
 
 use crate::ledger_writer::{LedgerHandle, LedgerUnavailable};
-use crate::machine::InputTime;
 use crate::machine::book::space;
 use crate::machine::customer::pending_of;
 use crate::machine::root::Root;
 use crate::machine::root::views::time_key;
+use crate::machine::{InputTime, day_of};
 use crate::rules::ledger::transfer::{Day, PENDING, POST_PENDING, TransferCode, VOID_PENDING};
 use crate::rules::ledger::{AccountId, AccountKind, Posting, ResultCode, TransferId};
 use crate::store::index::each_posting;
@@ -213,11 +214,13 @@ pub async fn posted_at(store: &dyn BookStore, ids: &[TransferId]) -> Result<Vec<
 fn wall_times(blocks: &[Block], clock_offset: &mut Option<i64>) -> Result<Vec<Option<i64>>, StoreError> {
     let elapsed = |block: &Block| i64::try_from(block.elapsed_ms).unwrap_or(i64::MAX);
     let mut marks = Vec::with_capacity(blocks.len());
-    let mut last = i64::MIN;
+    let mut last_marked = (Day::MIN, i64::MIN);
     for block in blocks {
-        // Rights that are granted again after a restore have old ids.
-        let mark = mark_of(block)?.filter(|wall_ms| *wall_ms >= last);
-        last = mark.unwrap_or(last);
+        // Rights that are granted again after a restore have old ids. The days go back only with a clock that was wrong.
+        let (last_day, last_ms) = last_marked;
+        let mark = mark_of(block)?
+            .filter(|wall_ms| fits_day(block, *wall_ms) && (*wall_ms >= last_ms || block.day < last_day));
+        last_marked = mark.map_or(last_marked, |wall_ms| (block.day, wall_ms));
         marks.push(mark.map(|wall_ms| wall_ms - elapsed(block)));
     }
 
@@ -226,10 +229,15 @@ fn wall_times(blocks: &[Block], clock_offset: &mut Option<i64>) -> Result<Vec<Op
     let mut times = Vec::with_capacity(blocks.len());
     for (block, mark) in blocks.iter().zip(marks) {
         now = mark.or(now);
-        times.push(now.map(|offset| offset + elapsed(block)));
+        times.push(now.map(|offset| offset + elapsed(block)).filter(|wall_ms| fits_day(block, *wall_ms)));
     }
     *clock_offset = first;
     Ok(times)
+}
+
+/// A block's day is the trusted one. Zones and the end of a business day move a time by at most one day from it.
+fn fits_day(block: &Block, wall_ms: i64) -> bool {
+    DateTime::from_timestamp_millis(wall_ms).is_some_and(|at| day_of(at.date_naive()).abs_diff(block.day) <= 1)
 }
 
 fn mark_of(block: &Block) -> Result<Option<i64>, StoreError> {

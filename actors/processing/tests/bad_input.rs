@@ -299,3 +299,63 @@ fn a_released_payment_frees_its_part_of_the_daily_limit_once() {
     assert_eq!(refusal(&mut store, 8, 401), Some(DeclineCode::CardLimit));
     assert_eq!(refusal(&mut store, 9, 400), None);
 }
+
+#[test]
+fn a_card_that_is_spent_before_its_sale_comes_back_gets_its_customer() {
+    let mut known = store();
+    let Authorise { operation, receipt, wallet, asset, amount, operator, business_day, .. } = asked();
+    let settlement = |kind, owner| {
+        let number = "8801".to_owned();
+        let entry = AccountOperation {
+            operation,
+            kind,
+            owner,
+            number,
+            wallet,
+            asset,
+            amount,
+            lots: Vec::new(),
+            of: None,
+            left: None,
+        };
+        ReceiptSettlement { receipt, operator: operator.clone(), business_day, operations: vec![entry] }
+    };
+    known.settle(1, &settlement(MovementKind::Load, 0), NOW);
+    let owner = known.owner_of_number("8801").unwrap().owner;
+
+    let mut restored = store();
+    restored.settle(2, &settlement(MovementKind::Spend, owner), NOW);
+    assert_eq!(restored.owner_of_number("8801").map(|customer| customer.owner), Some(owner));
+}
+
+#[test]
+fn an_alert_names_what_a_late_spend_still_owes_once_the_loads_have_come() {
+    let alerts_after = |loaded: i64| {
+        let right = prepaid(1).at(AccountKind::Escrow, STORE);
+        let tender = AccountId::house(AccountKind::TenderIn, MONEY, STORE, 0);
+        let spend = Transfer::plain(operation(8).line(2), TransferCode::Purchase, right, redeemed(STORE), 2_200);
+        let load = Transfer::plain(operation(9).line(2), TransferCode::TopUp, tender, right, loaded);
+        let mut log = LogEnd::default();
+        let up = [spend, load].map(|transfer| {
+            let stamp = OriginStamp { wall_ms: 0, day: 20_000, till: 1, operator: None, receipt: None };
+            let recovered = transfer.code == TransferCode::Purchase;
+            let document = StoreDocument {
+                operation: transfer.id.operation(),
+                stamp,
+                recovered,
+                act: StoreAction::Move(transfer),
+            };
+            let entry = log.entry(0, 0, to_body(&document));
+            log.advance(&entry);
+            entry
+        });
+        let mut root = root();
+        let say = StoreMessage::Push { epoch: 0, inc: 0, up: up.into(), down_next: 0, trusted: false, up_next: 0 };
+        root.on_store(ToRoot { from: STORE, epoch: 0, say }, NOW);
+        let later = InputTime { moment: LedgerTime { elapsed_ms: 60_000, ..NOW.moment }, ..NOW };
+        root.tick(later, runtime::clock::Clock::system().trusted());
+        Vec::from_iter(root.last_alerts(usize::MAX).into_iter().map(|alert| alert.sentence))
+    };
+    assert_eq!(alerts_after(1_200), [""; 0]);
+    assert_eq!(alerts_after(800), ["7001 has spent 4.00 more than it had, and its customer owes that"]);
+}

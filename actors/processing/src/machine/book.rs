@@ -54,6 +54,8 @@ pub mod space {
     pub const TERMS: u16 = 21;
     /// By wallet: the last day of a gift card, or of points that purchases keep alive.
     pub const VALIDITY: u16 = 22;
+    /// By wallet: a late operation whose debt may need an alert.
+    pub const LATE_DEBT: u16 = 23;
 }
 
 /// What one commit writes.

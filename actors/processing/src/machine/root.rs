@@ -161,7 +161,10 @@ pub struct Root {
     terms: terms::LoyaltyTerms,
     /// By wallet and campaign.
     validity: BTreeMap<AccountId, BTreeMap<u32, terms::Validity>>,
+    late_debts: BTreeMap<AccountId, late::LateDebt>,
     // Not persisted.
+    /// No late debt has arisen since this elapsed time.
+    debts_quiet_ms: u64,
     /// Stores for which there is news since the last commit.
     rings: BTreeSet<NodeId>,
     wants: BTreeMap<AccountId, Vec<PendingGrant>>,
@@ -221,6 +224,7 @@ impl LedgerMachine for Root {
             space::LIMITED => self.limited.extend([read::<(u32, LimitedRules)>(row)?]),
             space::TERMS => self.terms = read(row)?,
             space::VALIDITY => self.validity.extend([(account()?, read(row)?)]),
+            space::LATE_DEBT => self.late_debts.extend([(account()?, read(row)?)]),
             space::BUDGET => {
                 let (asset, campaign, budget): (u32, u32, i64) = read(row)?;
                 self.budgets.insert((asset, campaign), budget);
@@ -389,6 +393,7 @@ impl Root {
             self.meta.recovering = false;
             self.put_meta();
             self.finish_merges(now);
+            self.collect_late_debts(now);
             tracing::info!(epoch, "every store has reported: rights are given again");
         }
     }

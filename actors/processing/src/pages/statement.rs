@@ -109,7 +109,7 @@ pub(super) fn section(
     let filter = vec![
         view.wallet_field(l10n).with(&key),
         field(l10n, "as_of", "field-as-of", FieldKind::Moment).optional().with(&query.as_of),
-        field(l10n, "rights", "field-rights", FieldKind::Flag).with(query.rights.to_string()),
+        field(l10n, "rights", "field-store-rights", FieldKind::Flag).with(query.rights.to_string()),
     ];
     section.filter = Some(Form::get(path, filter, l10n.tr("show")));
 

@@ -39,6 +39,7 @@ impl Root {
         if self.meta.recovering {
             return false;
         }
+        self.report_late_debts(now);
         self.continue_daily_pass(now)
     }
 

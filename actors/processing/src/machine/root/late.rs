@@ -1,8 +1,10 @@
 //! Operations reported after their right was fenced. Any shortfall becomes a debt: a wallet never goes below zero.
 
 use domain::money::Money;
+use serde::{Deserialize, Serialize};
 
 use super::Root;
+use crate::machine::book::space;
 use crate::machine::customer::pending_of;
 use crate::machine::log::StoreDocument;
 use crate::machine::subordinate::{MOVED, movement};
@@ -14,6 +16,14 @@ use crate::rules::ledger::{AccountId, AccountKind, OperationId, TransferId};
 const FREE: u8 = 4;
 /// The operation's line for the uncovered part, which becomes a debt.
 const OWED: u8 = 5;
+const DEBT_ALERT_DELAY_MS: u64 = 30_000;
+
+/// The last operation that has left a wallet with a debt of which nobody was told yet.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub(super) struct LateDebt {
+    store: NodeId,
+    operation: OperationId,
+}
 
 impl Root {
     /// Rights of a fenced incarnation are set aside until its tills have reported what they did with them.
@@ -100,16 +110,43 @@ impl Root {
             let id = operation.line(OWED);
             let reference = transfer.reference;
             self.post(movement(id, TransferCode::LateSpend, debt_of(wallet), transfer.credit, left, reference), now);
-            // Rights that stores hold now will repay it.
+            let debt = LateDebt { store, operation };
+            self.book.put(space::LATE_DEBT, &wallet.0.to_be_bytes(), &debt);
+            self.late_debts.insert(wallet, debt);
+            self.debts_quiet_ms = now.moment.elapsed_ms;
+            self.collect_debt(wallet, now);
+        }
+    }
+
+    /// Debts wait while the root recovers.
+    pub(super) fn collect_late_debts(&mut self, now: InputTime) {
+        self.debts_quiet_ms = now.moment.elapsed_ms;
+        for wallet in Vec::from_iter(self.late_debts.keys().copied()) {
+            self.collect_debt(wallet, now);
+        }
+    }
+
+    /// Raises an alert for each debt that is left. Until then its money may still come back from another till.
+    pub(super) fn report_late_debts(&mut self, now: InputTime) {
+        let is_quiet = now.moment.elapsed_ms >= self.debts_quiet_ms + DEBT_ALERT_DELAY_MS;
+        if self.late_debts.is_empty()
+            || !is_quiet
+            || self.peers.values().any(|peer| !peer.row.retired && peer.row.waits())
+        {
+            return;
+        }
+        for (wallet, LateDebt { store, operation }) in std::mem::take(&mut self.late_debts) {
+            self.book.remove(space::LATE_DEBT, &wallet.0.to_be_bytes());
+            let wallet = self.people.surviving(wallet);
+            // Rights that stores hold will repay it.
             let held: i64 = self.holders(wallet).map(|(_, right)| right).sum();
-            if self.meta.recovering || self.debt(wallet) > held {
+            let amount = Money::from_minor(self.debt(wallet) - held);
+            if amount.is_positive() {
                 let cards = self.people.by_owner.get(&wallet.owner()).map(|customer| customer.cards.as_slice());
                 let card = cards.and_then(<[_]>::first).map_or_else(|| wallet.to_string(), |card| card.number.clone());
-                let amount = Money::from_minor(left);
                 let sentence = format!("{card} has spent {amount} more than it had, and its customer owes that");
                 self.alert(store, operation, sentence, now);
             }
-            self.collect_debt(wallet, now);
         }
     }
 

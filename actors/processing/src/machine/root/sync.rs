@@ -211,6 +211,7 @@ impl Root {
         let peer = self.peers.get_mut(&store).expect("on_store registered the store");
         peer.row.up.advance(&entry);
         self.book.put(space::UP, &log_key(store, entry.seq), &entry);
+        self.mark_time(now);
         match entry.read::<StoreDocument>() {
             Ok(document) => {
                 if document.stamp.till != 0 {
@@ -249,7 +250,11 @@ impl Root {
             }
         };
         if !self.open_wallet(wallet) {
-            return self.post_to_suspense(store, document, transfer, wallet, now);
+            if !self.meta.recovering {
+                return self.post_to_suspense(store, document, transfer, wallet, now);
+            }
+            // A customer who was entered after the backup comes back only once every store has reported.
+            self.book.open(wallet, 0);
         }
 
         self.apply_terms(store, document, &transfer, wallet, now);

@@ -134,15 +134,15 @@ impl Subordinate {
     /// The owner given by the till, else the number's owner. An unknown number gets a provisional customer.
     fn owner_of(&mut self, entry: &AccountOperation, stamp: &OriginStamp, now: InputTime) -> u64 {
         // A receipt is delivered again until it is settled, so an impossible owner must not stop the store.
-        if (1..1 << OWNER_BITS).contains(&entry.owner) {
-            return entry.owner;
-        }
-        if let Some(customer) = self.owner_of_number(&entry.number) {
-            return customer.owner;
-        }
-
+        let named = Some(entry.owner).filter(|named| (1..1 << OWNER_BITS).contains(named));
         let number: String = entry.number.chars().take(NUMBER_BYTES_MAX).collect();
         let owner = provisional(&number);
+        let known = self.owner_of_number(&entry.number).map(|customer| customer.owner);
+        // After a restore, a card may be used here before the receipt that has sold it comes back.
+        if let Some(other) = named.filter(|named| *named != owner || known.is_some()).or(known) {
+            return other;
+        }
+
         let customer = Customer {
             owner,
             cards: vec![Card { number, state: CardState::Active, day_max: None, pin: None }],
