@@ -286,7 +286,7 @@ async fn move_receipts(
     Ok(())
 }
 
-/// A shift whose own day was wrong begins on the first day of its receipts, and its audit notes go with it.
+/// A shift whose own day has none of its receipts begins on their first day, and its audit notes go with it.
 async fn follow_with_shift(
     transaction: &DatabaseTransaction,
     correction: &DayCorrection,
@@ -301,8 +301,7 @@ async fn follow_with_shift(
     let of_receipts: Vec<NaiveDate> = select("receipt").fetch_column(transaction).await?;
     let Some((stated, &first)) = stated.zip(of_receipts.first()) else { return Ok(()) };
 
-    let is_left_empty = days_left.contains(&stated) && !of_receipts.contains(&stated);
-    if is_left_empty || first < stated {
+    if !of_receipts.contains(&stated) && (days_left.contains(&stated) || first < stated) {
         for table in ["shift", "audit"] {
             let update = format!("UPDATE {table} SET business_day = $4 WHERE {OF_SHIFT} AND business_day = $5");
             db::sql(update, key().into_iter().chain([first.into(), stated.into()])).execute(transaction).await?;

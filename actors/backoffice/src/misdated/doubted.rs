@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use chrono::{NaiveDate, TimeDelta};
+use chrono::{Days, NaiveDate, TimeDelta};
 use db::bulk::{self, UpsertSpec};
 use db::database::Database;
 use db::writes::Writes;
@@ -42,6 +42,8 @@ struct DoubtedRun {
     /// The clock has leapt to this Unix millisecond. If it is negated, the receipts were made before that time.
     leap: i64,
     business_day: NaiveDate,
+    /// It numbers the days of the wrong clock. A shift may have kept its business day through several of them.
+    clock_day: i64,
     first_number: i64,
     last_number: i64,
     net: i64,
@@ -163,13 +165,16 @@ pub async fn stores(db: &dyn Executor) -> Result<Vec<String>, DbErr> {
 
 /// Lists up to [`RUNS_MAX`] runs of one store, each till's latest first.
 pub async fn find(db: &dyn Executor, store: &StoreId, clock: &Clock) -> Result<Vec<MisdatedRun>, DbErr> {
+    let clock = clock.of_store(store.as_str());
+    let day_ms = TimeDelta::days(1).num_milliseconds();
+    let day_start_ms = clock.start_of(clock.today()).timestamp_millis().rem_euclid(day_ms);
     let select = format!(
-        "SELECT till, leap, business_day, MIN(sequence) AS first_number, MAX(sequence) AS last_number, \
-         CAST(SUM({NET}) AS BIGINT) AS net FROM doubted_receipt JOIN receipt USING (store, till, sequence) \
-         WHERE store = $1 GROUP BY till, leap, business_day ORDER BY till, last_number DESC"
+        "SELECT till, leap, business_day, (at_ms - {day_start_ms}) / {day_ms} AS clock_day, \
+         MIN(sequence) AS first_number, MAX(sequence) AS last_number, CAST(SUM({NET}) AS BIGINT) AS net \
+         FROM doubted_receipt JOIN receipt USING (store, till, sequence) \
+         WHERE store = $1 GROUP BY 1, 2, 3, 4 ORDER BY till, last_number DESC"
     );
     let doubted: Vec<DoubtedRun> = db::sql(select, [store.as_str().into()]).fetch_rows(db).await?;
-    let clock = clock.of_store(store.as_str());
     let today = if clock.is_in_doubt() { ANY_DAY } else { clock.today() };
     let mut runs = Vec::new();
     for of_leap in doubted.chunk_by(|one, other| one.till == other.till && one.leap == other.leap) {
@@ -186,11 +191,12 @@ pub async fn find(db: &dyn Executor, store: &StoreId, clock: &Clock) -> Result<V
         let next_day = day_after.or((today != ANY_DAY).then_some(today)).filter(|_| is_lost || !is_possible);
         let right_day = next_day.into_iter().chain((latest.leap < 0).then_some(leapt_to)).min();
         let cause = if right_day.is_some() { MisdatingCause::WrongClock } else { MisdatingCause::ClockInDoubt };
-        let error = latest.business_day - right_day.unwrap_or(latest.business_day);
 
         // Between two trusted receipts of its own day, a receipt has the right day whatever its time.
         for run in of_leap.iter().filter(|run| [day_before, day_after] != [Some(run.business_day); 2]) {
-            let day = (run.business_day - error).max(day_before.unwrap_or_default()).min(today);
+            let days_earlier = Days::new((latest.clock_day - run.clock_day).max(0).unsigned_abs());
+            let day = right_day.and_then(|day| day.checked_sub_days(days_earlier)).unwrap_or(run.business_day);
+            let day = day.max(day_before.unwrap_or_default()).min(today);
             let proposal =
                 DayCorrection { store: store.clone(), till, first: run.first_number, last: run.last_number, day };
             runs.push(MisdatedRun { counts_for: run.business_day, cause, proposal, total: Money::from_minor(run.net) });

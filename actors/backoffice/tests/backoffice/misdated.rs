@@ -164,6 +164,15 @@ async fn receipts_of_a_doubted_clock_are_listed_until_it_is_confirmed_or_a_perso
     sell(19, "2026-12-21", confirmed("2026-12-20")).await;
     sell(30, "2026-12-22", confirmed("2026-12-20")).await;
     assert_eq!(listed().await, [""; 0], "a jump of the numbers casts no doubt");
+
+    for (sequence, shown) in [(31, "2027-12-22"), (32, "2027-12-23")] {
+        let receipt = stating("2026-12-22", sequence, &format!("{shown}T12:00:00+03:00"));
+        shop.receipts(&[Receipt { clock: doubted("2027-12-22"), ..receipt }]).await;
+    }
+    sell(33, "2027-12-23", doubted("2027-12-22")).await;
+    sell(34, "2026-12-23", None).await;
+    let proposals = ["33 2026-12-23 WrongClock", "32 2026-12-23 WrongClock", "31 2026-12-22 WrongClock"];
+    assert_eq!(listed().await, proposals, "a shift has kept its day through a night");
 }
 
 #[tokio::test]
@@ -239,6 +248,7 @@ async fn a_shift_still_agrees_with_its_receipts_after_one_has_moved() {
     shop.receipts(&sales).await;
     let closed = closing("S1", 1, 1, "2026-11-25T22:00:00+03:00", &sales);
     shop.apply(&[shop.received("S1", &Document::ShiftClosed(Box::new(closed)))]).await;
+    shop.move_to(2, 2, "2026-11-20").await;
     shop.move_to(2, 2, "2026-11-28").await;
     let closed_ms = at("2026-11-25T22:00:00+03:00").timestamp_millis();
     let has_closed = async |from_ms| trade::shifts::any_just_closed(&shop.database.reader, from_ms..=i64::MAX).await;
