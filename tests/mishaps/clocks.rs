@@ -17,7 +17,7 @@ use super::lost_computer::back_up;
 
 const STOCK: &str = "/api/v1/stock/levels?item=1001";
 
-async fn count_milk(owner: &Visitor, quantity: &str) {
+pub(super) async fn count_milk(owner: &Visitor, quantity: &str) {
     let lines = [json!({ "item": "1001", "quantity": quantity })];
     let count = json!({ "kind": "count", "store": "S0001", "state": "posted", "lines": lines });
     owner.send_json(Method::POST, "/api/v1/stock/documents", &count).await;
@@ -281,5 +281,32 @@ fn a_head_office_with_a_dead_battery_blames_no_right_receipt() {
         shows(&owner, "/api/v1/receipts/S1/1/1", "business_day").await;
         shows(&owner, "/api/v1/alarms", "clock_doubted").await;
         assert_eq!(owner.json("/api/v1/misdated-receipts").await["runs"], json!([]));
+    });
+}
+
+#[test]
+#[ignore = "needs faketime"]
+fn a_restore_brings_back_on_its_right_day_what_was_entered_in_a_wrong_year() {
+    in_system(async {
+        let mut shop = ShopComputer::set_up("store").await;
+        shop.command(&["backup", "copy"]).unwrap();
+        shop.start(Some("+365d"));
+        count_milk(&shop.owner().await, "10").await;
+        let balance = issue_gift_card(&shop.owner().await, "").await;
+        shop.start(None);
+        shop.sell(1).await;
+        shows(&shop.owner().await, STOCK, "\"9\"").await;
+        offer_gift_card(&mut shop, &balance).await;
+        let next_month = (Utc::now() + chrono::TimeDelta::days(30)).format("%Y-%m-%dT%H:%M:%SZ");
+        let statement = format!("{}&as_of={next_month}", balance.replace("balance", "statement"));
+        shows(&shop.owner().await, &statement, "\"balance\":\"49.00\"").await;
+
+        shop.stop();
+        shop.command(&["restore", "copy"]).unwrap();
+        shop.start(None);
+        let owner = shop.owner().await;
+        shows(&owner, STOCK, "\"8\"").await;
+        shows(&owner, &balance, "\"balance\":\"49.00\"").await;
+        shows(&owner, "/backups", "Nothing needs to be entered again").await;
     });
 }

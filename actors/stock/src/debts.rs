@@ -135,15 +135,19 @@ pub(crate) async fn follow_day(change: &StockTransaction, document: &StockDocume
     set_days(change, &entry, document.day(), pay_by).await
 }
 
-/// Moves payments and other entries without a document back by `days`, and at least to today, if their day has not come.
-pub(crate) async fn bring_back_entries(change: &StockTransaction, days: TimeDelta) -> Result<(), DbErr> {
-    let today = change.now.date_naive();
+/// Moves payments and other entries without a document back by `days`, and at least to today, if their day has not come. Returns how many they were.
+pub(crate) async fn bring_back_entries(
+    change: &StockTransaction,
+    today: NaiveDate,
+    days: TimeDelta,
+) -> Result<u64, DbErr> {
     let ahead = Entity::find().filter(Column::Document.is_null()).filter(Column::Day.gt(today + Days::new(1)));
-    for entry in ahead.fetch_all(&change.transaction).await? {
+    let entries = ahead.fetch_all(&change.transaction).await?;
+    for entry in &entries {
         let day = today.min(entry.day - days);
-        set_days(change, &entry, day, entry.pay_by - (entry.day - day)).await?;
+        set_days(change, entry, day, entry.pay_by - (entry.day - day)).await?;
     }
-    Ok(())
+    Ok(entries.len() as u64)
 }
 
 async fn set_days(change: &StockTransaction, entry: &Model, day: NaiveDate, pay_by: NaiveDate) -> Result<(), DbErr> {

@@ -7,10 +7,13 @@ mod history;
 pub(crate) mod late_recipes;
 pub(crate) mod setup;
 
+use std::collections::BTreeSet;
+
 use db::trail::Redo;
 use domain::stock::document::{DocumentState, StockDocument};
 use program::feature::NodeContext;
 use program::recovery::{RedoOutcome, count_waiting_steps, datasets, is_waiting};
+use runtime::clock::ClockGuard;
 use sea_orm::DbErr;
 use serde::{Deserialize, Serialize};
 
@@ -18,6 +21,7 @@ use self::history::HistoryLine;
 use self::setup::SetupStep;
 use crate::debts::{self, EnteredDebt};
 use crate::documents::{self, body, orders, places, posting};
+use crate::leaps::TimeShift;
 use crate::rules::document::orders::OrderRest;
 use crate::stores::office;
 use crate::{Stock, StockError, StockTransaction, suppliers};
@@ -36,6 +40,7 @@ pub(crate) enum StockStep {
     },
     DebtEntered(EnteredDebt),
     DebtVoided(i64),
+    Redated(TimeShift),
     /// A store has handed in this document under its own id, and may send it again.
     Taken {
         store: String,
@@ -138,6 +143,12 @@ pub(crate) fn take_part(context: &NodeContext, stock: &Stock) {
         if is_step && count_waiting_steps(reader, REDO).await? == 1 {
             Box::pin(late_recipes::recompute(&stock)).await?;
         }
+        // The clock may have been put right only after the last step.
+        if let Some(leap) = ClockGuard::recent_leap()
+            && count_waiting_steps(reader, REDO).await? == 1
+        {
+            outcome_of(Box::pin(stock.redate_after(leap)).await)?;
+        }
         Ok(outcome)
     });
 }
@@ -151,9 +162,16 @@ fn outcome_of(result: Result<(), StockError>) -> anyhow::Result<RedoOutcome> {
     }
 }
 
+/// What was entered under a clock that was ahead is entered under that clock again. A later step moves it back.
+async fn begin_again(stock: &Stock, origin: StepOrigin) -> Result<StockTransaction, DbErr> {
+    let change = stock.begin().await?;
+    let now = origin.at_ms.map_or(change.now, |at_ms| change.now.max(change.clock.local(at_ms)));
+    Ok(StockTransaction { origin, now, ..change })
+}
+
 /// A step that has been taken already changes nothing.
 async fn apply(stock: &Stock, who: &str, origin: StepOrigin, step: StockStep) -> Result<(), StockError> {
-    let change = StockTransaction { origin, ..stock.begin().await? };
+    let change = begin_again(stock, origin).await?;
     match step {
         StockStep::Reversed(id) => {
             let document = documents::get(&change.transaction, id).await?;
@@ -167,6 +185,7 @@ async fn apply(stock: &Stock, who: &str, origin: StepOrigin, step: StockStep) ->
         }
         StockStep::DebtEntered(entered) => debts::enter_again(&change, who, entered).await?,
         StockStep::DebtVoided(id) => debts::void_again(&change, who, id).await?,
+        StockStep::Redated(shift) => drop(shift.move_entered(&change, BTreeSet::new()).await?),
         StockStep::Taken { store, id, document } => office::note_taken(&change, &store, &id, document).await?,
     }
     Ok(change.transaction.commit().await?)
@@ -191,7 +210,7 @@ async fn store(
     mut document: StockDocument,
     history: &[HistoryLine],
 ) -> Result<(), StockError> {
-    let change = StockTransaction { origin: copy.origin, ..stock.begin().await? };
+    let change = begin_again(stock, copy.origin).await?;
     let id = document.id;
     match documents::get(&change.transaction, id).await {
         Ok(stored) if stored.state != DocumentState::Draft => return Ok(()),

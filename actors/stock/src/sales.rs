@@ -229,7 +229,7 @@ fn advance<'a>(pages: &mut [NextReceipts<'a>], receipts: &mut Vec<Cow<'a, Receip
         let till = &mut *page.till;
         till.version = if page.receipts.len() == page.limit { BEHIND } else { till.head.version };
         for pending in take(&mut page.receipts) {
-            let PendingReceipt { sequence, at_ms, .. } = pending;
+            let PendingReceipt { sequence, at_ms, business_day, .. } = pending;
             if reached_ms.is_some_and(|reached_ms| at_ms > reached_ms) {
                 till.version = BEHIND;
                 continue;
@@ -237,7 +237,8 @@ fn advance<'a>(pages: &mut [NextReceipts<'a>], receipts: &mut Vec<Cow<'a, Receip
             till.seen.insert(sequence);
             if at_ms >= till.since_ms {
                 till.posted.insert(sequence);
-                receipts.extend(pending.into_closed()?.map(|receipt| wrong_clocks::dated(receipt, at_ms)));
+                receipts
+                    .extend(pending.into_closed()?.map(|receipt| wrong_clocks::dated(receipt, at_ms, business_day)));
             }
         }
     }

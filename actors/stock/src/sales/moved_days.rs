@@ -37,8 +37,7 @@ pub fn move_sales<'a>(
             let mut moved = Vec::new();
             let mut days_before = Vec::new();
             for (&receipt, at_ms) in receipts.iter().zip(wrong_clocks::posted_moments(&change, &receipts).await?) {
-                let on =
-                    |business_day| wrong_clocks::dated(Cow::Owned(Receipt { business_day, ..receipt.clone() }), at_ms);
+                let on = |business_day| wrong_clocks::dated(Cow::Borrowed(receipt), at_ms, business_day);
                 days_before.push(on(from).business_day);
                 moved.push(on(to));
             }

@@ -38,10 +38,9 @@ impl<'a> PendingReceipt<'a> {
     pub(super) fn into_closed(self) -> Result<Option<Cow<'a, Receipt>>, DbErr> {
         match self.content {
             PendingContent::Remembered(receipt) => Ok(Some(Cow::Borrowed(receipt))),
-            PendingContent::Stored(stored) if stored.kind.is_closed() => Ok(Some(Cow::Owned(Receipt {
-                business_day: self.business_day,
-                ..stored.decode().map_err(unreadable)?
-            }))),
+            PendingContent::Stored(stored) if stored.kind.is_closed() => {
+                Ok(Some(Cow::Owned(stored.decode().map_err(unreadable)?)))
+            }
             PendingContent::Stored(_) => Ok(None),
         }
     }

@@ -78,12 +78,15 @@ pub(super) async fn posted_moments(change: &StockTransaction, receipts: &[&Recei
     Ok(pairs.map(|(receipt, found)| found.first().map_or(receipt.at.timestamp_millis(), |known| known.at_ms)).collect())
 }
 
-pub(super) fn dated(receipt: Cow<'_, Receipt>, at_ms: i64) -> Cow<'_, Receipt> {
-    if receipt.at.timestamp_millis() == at_ms {
+/// Gives a receipt the moment at which it is posted. `counts_for` is the day of its row, which a person may have chosen.
+pub(super) fn dated(receipt: Cow<'_, Receipt>, at_ms: i64, counts_for: NaiveDate) -> Cow<'_, Receipt> {
+    let is_moved = counts_for != receipt.business_day;
+    if receipt.at.timestamp_millis() == at_ms && !is_moved {
         return receipt;
     }
     let at = DateTime::from_timestamp_millis(at_ms).map_or(receipt.at, |at| at.with_timezone(receipt.at.offset()));
-    Cow::Owned(Receipt { at, business_day: receipt.business_day.min(at.date_naive()), ..receipt.into_owned() })
+    let business_day = if is_moved { counts_for } else { counts_for.min(at.date_naive()) };
+    Cow::Owned(Receipt { at, business_day, ..receipt.into_owned() })
 }
 
 /// Lists the tills with receipts that say that they are from after `now`.

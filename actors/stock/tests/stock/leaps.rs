@@ -61,3 +61,21 @@ fn documents_and_sales_of_a_wrong_year_come_back_in_their_order() {
         assert_eq!(books.held("S1", "A").await[0], 89_000);
     });
 }
+
+#[test]
+fn a_margin_follows_a_sale_to_a_day_after_its_arrival() {
+    with_books(async |books| {
+        books.enter(document(Delivery, "S1", day(27), &[("A", 100, "10.00")])).await;
+        let sale =
+            receipt(("S1", 1, 1), day(29) + YEAR, false, &[("A".to_owned(), pieces(1), Money::from_minor(3_000))]);
+        books.take(std::slice::from_ref(&sale)).await;
+        books.stock.catch_up().await.unwrap();
+
+        let chosen = day(31).date_naive();
+        let transaction = books.database.begin().await.unwrap();
+        stock::move_sales(&transaction, vec![&sale], sale.business_day, chosen).await.unwrap();
+        transaction.commit().await.unwrap();
+        let select = "SELECT day FROM stock_movement WHERE quantity < 0";
+        assert_eq!(books.rows::<(NaiveDate,)>(select).await, [(chosen,)]);
+    });
+}

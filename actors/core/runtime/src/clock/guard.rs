@@ -76,6 +76,11 @@ impl ClockGuard {
         replace_file(&folder.join(CLOCK_FILE), &serde_json::to_vec(&ClockTrust::first(reached_ms))?)
     }
 
+    /// Returns the last leap of this machine's clock, if it has ended in the last eight days.
+    pub fn recent_leap() -> Option<EndedLeap> {
+        ClockGuard::trust()?.recent_leap()
+    }
+
     /// Runs `work` when a leap has ended, to mend what was stored with a wrong time. It may run again after a restart.
     pub fn after_leaps<E: Display>(
         path: &str,
@@ -83,7 +88,7 @@ impl ClockGuard {
     ) -> ChildSpec<PeriodicTask> {
         let mended = Cell::new(None);
         PeriodicTask::spec(path, Duration::ZERO, LEAP_CHECK_INTERVAL, async move || {
-            if let Some(leap) = ClockGuard::trust().and_then(ClockTrust::recent_leap)
+            if let Some(leap) = ClockGuard::recent_leap()
                 && mended.get() != Some(leap)
             {
                 work(leap).await?;
