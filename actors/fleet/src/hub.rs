@@ -105,10 +105,13 @@ impl Fleet {
         let ahead = (minutes.abs() > CLOCKS_DIFFER_MINUTES_MAX).then_some(minutes);
         // A server that doubts its own clock cannot say that another is wrong.
         let blamed = ahead.filter(|_| ClockGuard::is_in_doubt() != Some(true));
+        let differs = ahead.filter(|_| blamed.is_none());
         if let Some(latest) = self.latest_reports().get_mut(node)
-            && latest.report.clock_ahead_minutes != blamed
+            && [latest.report.clock_ahead_minutes, latest.report.clock_differs_minutes] != [blamed, differs]
         {
-            Arc::make_mut(&mut latest.report).clock_ahead_minutes = blamed;
+            let report = Arc::make_mut(&mut latest.report);
+            report.clock_ahead_minutes = blamed;
+            report.clock_differs_minutes = differs;
         }
 
         let is_own_in_doubt = ClockGuard::is_in_doubt()?;

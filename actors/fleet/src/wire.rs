@@ -81,6 +81,9 @@ pub struct NodeReport {
     /// By how much its clock is ahead of that of the node above, if they are far apart. The node above sets it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub clock_ahead_minutes: Option<i64>,
+    /// The same while the node above doubts its own clock, and so blames nobody.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub clock_differs_minutes: Option<i64>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -23,6 +23,7 @@ use crate::wording::node_title;
 
 /// The other nodes follow these over their links.
 const CONFIRMED_AT_ONCE_MAX: usize = 20;
+const OTHERS_SHOWN_MAX: usize = 5;
 
 type ClockPage = Page<OperateNode, Fleet>;
 
@@ -59,6 +60,16 @@ fn doubted_clocks(now: &FleetNow) -> Vec<DoubtedClock<'_>> {
     doubted
 }
 
+/// Names the linked computers that show another time than this one, each with that time.
+fn other_clocks(page: &ClockPage, now: &FleetNow, machine_ms: i64) -> Vec<String> {
+    let online = now.nodes().iter().filter(|node| node.silent_since_ms.is_none());
+    let shown = online.filter_map(|node| {
+        let its_ms = machine_ms.saturating_add(node.report.as_ref()?.clock_differs_minutes?.saturating_mul(60_000));
+        Some(format!("{}: {}", node_title(&page.l10n, &now.directory, &node.name), page.l10n.time(its_ms, &page.clock)))
+    });
+    shown.take(OTHERS_SHOWN_MAX).collect()
+}
+
 fn render(page: &ClockPage, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
     let now = page.now();
@@ -75,14 +86,25 @@ fn render(page: &ClockPage, flash: Flash) -> HttpResult {
     if doubted.is_empty() && !is_own {
         sections.push(question.note(page.tr("clock-trusted")));
     } else {
-        let confirm = button("confirm", page.tr("clock-confirm")).asks(page.tr("clock-confirm-question"));
+        let asked = l10n.tr_with("clock-confirm-question", [("day", l10n.day(shown.date_naive()).into())]);
+        let confirm = button("confirm", page.tr("clock-confirm")).asks(asked);
+        let others = other_clocks(page, &now, machine_ms);
+        let has_others = is_own && !others.is_empty();
+        if has_others {
+            question.facts.push((page.tr("clock-others"), others.join("; ")));
+        }
         question
             .forms
             .extend(is_own.then(|| Form::post("", CLOCK, vec![confirm]).hidden("at_ms", machine_ms.to_string())));
         let table = TableOf::new(page.tr("clock-machines"), &doubted)
             .text(page.tr("clock-machine"), |clock| node_link(l10n, &now.directory, clock.node))
             .text(page.tr("clock-leap"), |clock| clock.leap.to_owned());
-        sections.push(question.note(page.tr(if is_own { "clock-question" } else { "clock-set-others" })));
+        let note = match is_own {
+            true if has_others => "clock-contradicted",
+            true => "clock-question",
+            false => "clock-set-others",
+        };
+        sections.push(question.note(page.tr(note)));
         if !doubted.is_empty() {
             sections.push(Section::of(table.or(String::new())).note(page.tr("clock-waits")));
         }
