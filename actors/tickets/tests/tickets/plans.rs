@@ -72,7 +72,7 @@ fn a_plan_is_imported_again_but_never_without_a_sold_seat() {
         let admin = Visitor::admin_of(&house.chain, &house.store).await;
         let mut plan = plan_file("Grand", 40);
         assert!(import(&admin, 0, plan.to_string()).await.expect("imported").contains("Places: 2000"));
-        let hall = async || house.venue(|venue, _| venue.timetable().halls().pop_last()).await.expect("a hall");
+        let hall = async || house.venue(|venue, _| venue.timetable().halls().clone().pop_last()).await.expect("a hall");
         let (id, first) = hall().await;
         let labels = Vec::from_iter(first.plan.runs[1].iter().map(|seat| first.plan.name_of(*seat)));
         assert_eq!((first.plan.runs.len(), labels), (80, (26..=50).map(|seat| format!("1-{seat}")).collect()));
@@ -100,7 +100,7 @@ fn a_plan_is_imported_again_but_never_without_a_sold_seat() {
         assert_eq!(house.add(1, seats(session, [0])).await, Err("tickets_no_seat".into()));
 
         import(&admin, 0, plan.to_string()).await.expect("a new hall replaces none of its name");
-        let halls = house.venue(|venue, _| venue.timetable().halls()).await;
+        let halls = house.venue(|venue, _| venue.timetable().halls().clone()).await;
         assert_eq!((&halls[&id], halls[&(id + 1)].design.name.as_str()), (&shorter, "Grand (2)"));
         house.close().await;
     });
@@ -160,7 +160,7 @@ fn on_real_data_plans_import_with_warnings_only() {
             let page =
                 import(&admin, 0, std::fs::read(folder.join(name)).expect("a file")).await.expect("warnings only");
             assert!(page.contains(&format!("Places: {seats}")) && page.contains("Repeated ids"), "{name}");
-            let (_, hall) = house.venue(|venue, _| venue.timetable().halls().pop_last()).await.expect("a hall");
+            let (_, hall) = house.venue(|venue, _| venue.timetable().halls().clone().pop_last()).await.expect("a hall");
             assert_eq!(hall.plan.runs.iter().flatten().collect::<BTreeSet<_>>().len(), seats);
         }
         house.close().await;

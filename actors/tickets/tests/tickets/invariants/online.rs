@@ -314,7 +314,7 @@ fn a_late_report_from_before_the_venues_restart_does_not_bring_back_the_old_hall
 
     online.answer(late);
     online.settle();
-    let (session, _) = online.world.server.state.session(SESSION).expect("the session");
+    let (session, _) = online.world.server.state.timetable().session(SESSION).expect("the session");
     assert_eq!(online.mirror.programme.sessions[&SESSION].hall, session.hall);
 }
 

@@ -21,7 +21,7 @@ fn a_server_without_its_trail_takes_sales_refunds_and_resales_in_any_order() {
     world.server.restore(backup, 1, world.now);
     world.calm_down();
     world.compare_with_server();
-    assert_eq!(world.server.state.owed_tickets().count(), 0);
+    assert_eq!(world.server.state.refund_rules().owed_tickets().count(), 0);
 }
 
 #[test]
