@@ -276,3 +276,51 @@ fn the_only_owner_gets_a_new_password_from_the_shops_own_program() {
         Visitor::sign_in(&shop.at, "admin", password).await.unwrap().page("/users").await;
     });
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_basket_that_was_open_during_a_backup_is_salvaged_as_it_was_paid() {
+    in_system(async {
+        let mut shop = ShopComputer::set_up("store").await;
+        shop.sell(1).await;
+        shop.scan_milk().await;
+        shop.command(&["backup", "copy"]).unwrap();
+        let paid = shop.take_cash(2).await;
+        super::clocks::count_milk(&shop.owner().await, "7").await;
+        shop.stop();
+        fs::rename(shop.path("data"), shop.path("lost")).unwrap();
+
+        shop.command(&["restore", "copy"]).unwrap();
+        shop.start(None);
+        shop.scan_milk().await;
+        shop.terminal().pay(sandbox::terminal::CASH).await;
+        shows(&shop.owner().await, "/api/v1/reports/sales?by=store", "\"2.00\"").await;
+        shop.stop();
+        let report = shop.command(&["salvage", "lost"]).unwrap();
+        assert!(report.contains("S0001/1-2 of") && report.contains("Count S0001-1"), "{report}");
+        shop.start(None);
+        shows(&shop.owner().await, "/api/v1/reports/sales?by=store", "\"3.00\"").await;
+        assert_eq!(shop.receipt(2).await, paid);
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_replaced_key_restores_only_a_backup_that_is_chosen_by_its_time() {
+    in_system(async {
+        let disk = tempfile::tempdir().unwrap();
+        let place = disk.path().to_str().unwrap();
+        let mut shop = ShopComputer::set_up("store").await;
+        let owner = shop.owner().await;
+        let chosen = owner.send_json(Method::PUT, "/api/v1/backups/place", &json!({ "folder": place })).await;
+        back_up(&owner).await;
+        owner.submit("/backups/key/new", &[]).await;
+        back_up(&owner).await;
+        shop.stop();
+
+        let old = ["backup", "verify", place, "--recovery-key", chosen["recovery_key"].as_str().unwrap()];
+        assert!(shop.command(&old).unwrap_err().message.contains("a new recovery key has replaced this one"));
+        shop.command(&[&old[..], &["--until", "2999-01-01T00:00"]].concat()).unwrap();
+        shop.command(&["restore", place]).unwrap();
+    });
+}

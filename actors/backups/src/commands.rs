@@ -170,8 +170,7 @@ fn postgres_instruction(node: &NodeData, database: &Location, from: &Path) -> St
 }
 
 fn describe_losses(node: &str, salvaged: &SalvageSummary, rights: &RightRegistry) -> Vec<String> {
-    let SalvageSummary { is_complete, lost, lost_count, redone_count } = salvaged;
-    let l10n = Localizer::new(&TEXTS, Language::En);
+    let SalvageSummary { is_complete, lost_count, redone_count, .. } = salvaged;
     let mut lines = Vec::new();
     if !is_complete {
         lines.push(format!("{node}: the replaced data does not tell all that was done after the backup; other servers tell what they know once they link"));
@@ -181,7 +180,31 @@ fn describe_losses(node: &str, salvaged: &SalvageSummary, rights: &RightRegistry
             "{node}: later actions that will be done again at the start: {redone_count}; that are lost: {lost_count}"
         ));
     }
+    lines.extend(list_lost(salvaged, rights));
+    lines
+}
 
+/// Reports what people did on this machine's servers that only the data folder `other` knows.
+pub async fn actions_only_in(
+    machine: &BackupMachine,
+    other: &Path,
+    rights: &RightRegistry,
+) -> anyhow::Result<Vec<String>> {
+    let mut lines = Vec::new();
+    for node in &machine.nodes {
+        let Some(own) = node.location() else { continue };
+        let salvaged = restoring::salvage::compare_trails(&Location::File(other.join(&node.file)), own).await?;
+        if salvaged.lost_count > 0 {
+            lines.push(format!("{}: NOT TAKEN; enter again what you still need of this:", node.name));
+            lines.extend(list_lost(&salvaged, rights));
+        }
+    }
+    Ok(lines)
+}
+
+fn list_lost(SalvageSummary { lost, lost_count, .. }: &SalvageSummary, rights: &RightRegistry) -> Vec<String> {
+    let l10n = Localizer::new(&TEXTS, Language::En);
+    let mut lines = Vec::new();
     for action in lost {
         let parts = [
             time(action.at_ms),

@@ -38,6 +38,8 @@ const SNAPSHOTS: &str = "snapshots";
 const README: &str = "README.txt";
 const README_TEXT: &str = "These are encrypted backups of OpenStore. Change nothing here.\n\
     To restore one, start OpenStore on a new computer and choose \"Restore\". You need the recovery key.\n";
+const REPLACED_TEXT: &str =
+    "A new recovery key has replaced the one of these backups. Later backups are in another folder.\n";
 /// An unnamed pack that is younger may belong to a backup that a copy of this machine is making.
 const PACK_GRACE_MS: u64 = 6 * 3_600_000;
 /// No list, table or snapshot is larger before compression.
@@ -51,6 +53,8 @@ pub enum RepositoryError {
     OtherKey,
     #[error("there are no backups in this place. If you have typed its address, check that no folder is left out")]
     NoBackups,
+    #[error("a new recovery key has replaced this one, and the latest backups need the new key")]
+    ReplacedKey,
     #[error("every backup in this place is from a later time")]
     TooEarly,
     #[error("the file {0} of the backup is missing or damaged")]
@@ -207,6 +211,21 @@ impl Repository {
         self.snapshots().await.map(drop)
     }
 
+    /// Marks the backups of the replaced keys with these ids, so that nobody restores their newest as the latest of all.
+    pub(crate) async fn take_over_from(&self, key_ids: &[String]) -> anyhow::Result<()> {
+        for key_id in key_ids {
+            let replaced = self.storage.beside(&format!("{FOLDER_PREFIX}{key_id}"));
+            if replaced.get(README).await?.is_some() && !is_replaced(&replaced).await? {
+                replaced.put(README, REPLACED_TEXT.into()).await?;
+            }
+        }
+        // Somebody has restored a backup of a replaced key, and goes on with that key.
+        if is_replaced(&self.storage).await? {
+            self.storage.put(README, README_TEXT.into()).await?;
+        }
+        Ok(())
+    }
+
     /// The one that was made last comes first.
     pub(crate) async fn snapshots(&self) -> anyhow::Result<Vec<SnapshotName>> {
         let objects = self.storage.list(SNAPSHOTS).await?;
@@ -214,12 +233,15 @@ impl Repository {
         Ok(names.into_iter().rev().collect())
     }
 
-    /// Finds the last snapshot that is not dated after `until_ms`.
+    /// Finds the last snapshot that is not dated after `until_ms`. A replaced key needs a time.
     pub(crate) async fn find(&self, until_ms: i64) -> Result<SnapshotName, RepositoryError> {
         let snapshots = self.snapshots().await?;
         if snapshots.is_empty() {
             let has_others = self.storage.has_other_folder(FOLDER_PREFIX).await?;
             return Err(if has_others { RepositoryError::OtherKey } else { RepositoryError::NoBackups });
+        }
+        if until_ms == i64::MAX && is_replaced(&self.storage).await? {
+            return Err(RepositoryError::ReplacedKey);
         }
         snapshots.into_iter().find(|snapshot| snapshot.at_ms <= until_ms).ok_or(RepositoryError::TooEarly)
     }
@@ -272,6 +294,10 @@ impl Repository {
         let key = self.key.clone();
         Ok(spawn_blocking(move || key.decrypt(&encrypted)).await?)
     }
+}
+
+async fn is_replaced(storage: &BackupStorage) -> anyhow::Result<bool> {
+    Ok(storage.get(README).await?.is_some_and(|text| text == REPLACED_TEXT.as_bytes()))
 }
 
 fn folder_of(key: &RecoveryKey) -> String {

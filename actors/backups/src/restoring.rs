@@ -1,6 +1,6 @@
 //! Puts a backup in place of a stopped machine's data, and saves from the replaced data what the backup lacks.
 
-mod salvage;
+pub(crate) mod salvage;
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -54,6 +54,7 @@ pub(crate) enum RehearsalOutcome {
 struct SchedulerWork {
     last_attempt_ms: i64,
     known: KnownPieces,
+    has_listed: bool,
 }
 
 /// Clones share their state.
@@ -174,6 +175,12 @@ impl BackupScheduler {
             work.last_attempt_ms = 0;
             return Ok(());
         }
+        // A restored database does not know the backup that it came from, or later ones.
+        if !std::mem::replace(&mut work.has_listed, true)
+            && let Err(error) = self.list_again(&target).await
+        {
+            tracing::warn!(%error, "the backups cannot be listed");
+        }
         let is_due = match self.server.concerns.current().contains_key(&Concern::BackupFailed) {
             true => (now_ms() - work.last_attempt_ms).abs() >= RETRY_AFTER_MS.min(interval_ms),
             // Somebody may have pressed the button while this waited.
@@ -252,21 +259,35 @@ impl BackupScheduler {
         // If the disk is full, keeping fewer backups must make room.
         let rotated = self.rotate(&repository, &schedule).await;
         tracing::info!(place = place.address(), bytes = made?.written_bytes, "a backup was made");
+        repository.take_over_from(&BackupSetup::read(&self.server).await?.replaced_keys).await?;
         rotated
     }
 
     async fn rotate(&self, repository: &Repository, schedule: &BackupSchedule) -> anyhow::Result<()> {
         let mut snapshots = repository.snapshots().await?;
+        let outdated_ms = schedule.outdated(&Vec::from_iter(snapshots.iter().map(|snapshot| snapshot.at_ms)));
+        let outdated = Vec::from_iter(snapshots.extract_if(.., |snapshot| outdated_ms.contains(&snapshot.at_ms)));
+
+        self.note_stored(repository, &snapshots).await?;
+        Ok(repository.forget(&outdated, &snapshots).await?)
+    }
+
+    async fn list_again(&self, target: &BackupTarget) -> anyhow::Result<()> {
+        let repository = match target {
+            BackupTarget::Chosen(place) => self.repository(place).await?,
+            BackupTarget::Local(folder) => self.repository(&BackupPlace::Folder(folder.clone())).await?,
+            BackupTarget::Plain(_) => return Ok(()),
+        };
+        self.note_stored(&repository, &repository.snapshots().await?).await
+    }
+
+    async fn note_stored(&self, repository: &Repository, snapshots: &[SnapshotName]) -> anyhow::Result<()> {
         let describe = |snapshot: &SnapshotName| StoredBackup {
             folder: repository.address_of(*snapshot),
             at_ms: snapshot.at_ms,
             bytes: snapshot.written_bytes,
         };
-        let outdated_ms = schedule.outdated(&Vec::from_iter(snapshots.iter().map(|snapshot| snapshot.at_ms)));
-        let outdated = Vec::from_iter(snapshots.extract_if(.., |snapshot| outdated_ms.contains(&snapshot.at_ms)));
-
-        setup::set_stored(&self.server.database.writer, &Vec::from_iter(snapshots.iter().map(describe))).await?;
-        Ok(repository.forget(&outdated, &snapshots).await?)
+        Ok(setup::set_stored(&self.server.database.writer, &Vec::from_iter(snapshots.iter().map(describe))).await?)
     }
 
     /// Fetches the newest backup and checks all of it, as a restore would. Nothing is started, so nothing is sent.

@@ -21,6 +21,7 @@ use crate::schedule::StoredBackup;
 
 const SETTING: SecretSetting = SecretSetting { name: "backup_setup", fields: &["secret_key"] };
 const KEY_SETTING: SecretSetting = SecretSetting { name: "backup_key", fields: &["key"] };
+const REPLACED_KEYS_MAX: usize = 5;
 const STORED_SETTING: &str = "backup_list";
 const MARKED_SETTING: &str = "backup_disk";
 /// The key is also in this file of the server's folder, because a restore needs it when the database is damaged.
@@ -34,6 +35,8 @@ pub(crate) struct BackupSetup {
     pub(crate) is_key_kept: bool,
     /// Somebody has chosen to go on without a place.
     pub(crate) is_place_declined: bool,
+    /// The ids of the last recovery keys before this one.
+    pub(crate) replaced_keys: Vec<String>,
 }
 
 impl BackupSetup {
@@ -65,8 +68,10 @@ pub(crate) fn register(context: &NodeContext) {
 }
 
 /// A thief has the key of a stolen computer. Later backups begin anew, and the earlier ones keep the old key.
-pub(crate) async fn replace_key(server: &RunningServer, who: &str, at_ms: i64) -> Result<(), DbErr> {
-    let setup = BackupSetup { is_key_kept: false, ..BackupSetup::read(server).await? };
+pub(crate) async fn replace_key(server: &RunningServer, old: &RecoveryKey, who: &str, at_ms: i64) -> Result<(), DbErr> {
+    let mut setup = BackupSetup { is_key_kept: false, ..BackupSetup::read(server).await? };
+    setup.replaced_keys.insert(0, old.id());
+    setup.replaced_keys.truncate(REPLACED_KEYS_MAX);
     let key = RecoveryKey::generate();
     let sealed = server.secrets.sealed(KEY_SETTING, &json!({ "key": key.reveal() }));
     let change =

@@ -133,7 +133,7 @@ impl EncryptedBackupArgs {
         };
         let until_ms = self.until.map(end_of_minute_ms).or(NamedBackup::of(from.to_owned()).at_ms);
         match UnpackedBackup::fetch(&place, key.clone(), until_ms.unwrap_or(i64::MAX), scratch).await {
-            Err(error @ (RepositoryError::TooEarly | RepositoryError::Damaged(_))) => {
+            Err(error @ (RepositoryError::TooEarly | RepositoryError::ReplacedKey | RepositoryError::Damaged(_))) => {
                 let times = backup_times(&place, key).await;
                 let times = Vec::from_iter(times.iter().map(|time| time.format(TIME_FORMAT).to_string()));
                 anyhow::bail!("{error}. With --until you can choose among: {}", times.join(", "))

@@ -454,6 +454,9 @@ impl TillState {
                         next.receipt_from = None;
                     }
                 }
+                None if matches!(record, JournalRecord::TakenBack { basket_dropped: true, .. }) => {
+                    next.receipt_from = None
+                }
                 None => {}
             }
         }

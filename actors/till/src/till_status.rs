@@ -210,8 +210,13 @@ impl TillStatus {
                     self.finish(begun.operation, *at);
                 }
             }
-            JournalRecord::TakenBack { missing, shift_closed, skipped, .. } => {
+            JournalRecord::TakenBack { missing, shift_closed, skipped, basket_dropped, .. } => {
                 self.next_sequence += missing + skipped;
+                if *basket_dropped {
+                    self.next_sequence -= 1;
+                    self.buyer = Buyer::default();
+                    self.linked = None;
+                }
                 self.skipped_shifts += u32::try_from(skipped / RECEIPTS_PER_SKIPPED_SHIFT).unwrap_or(0);
                 if *shift_closed && self.shift.is_some() {
                     self.close_shift();

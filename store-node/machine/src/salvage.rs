@@ -9,7 +9,7 @@ use backoffice::copies::{LedgerCopies, note_salvaged};
 use backoffice::ledger::TradeLedger;
 use db::Executor;
 use db::database::{Database, Location};
-use domain::ids::{StoreId, TillAddress, TillId};
+use domain::ids::{ReceiptId, StoreId, TillAddress, TillId};
 use link::apply::{self, Apply, ApplyOutcome};
 use link::gaps::{DocumentCopy, StoredDocuments};
 use messages::v1::document::Document;
@@ -20,12 +20,15 @@ use program::server_database;
 use sea_orm::{DatabaseTransaction, DbErr};
 use till::TillCopies;
 use trade::receipts::{NumberRun, ReceiptKey};
+use uuid::Uuid;
 
 use crate::nodes;
 use crate::settings::StoreSettings;
 
 /// A source is migrated in this copy. Backups skip a folder with such a name.
 const SCRATCH_FOLDER: &str = "salvage.new";
+/// A receipt whose id is in use gets one that differs by these bits, so that a repeat knows it.
+const NAMESAKE_BITS: u128 = 0xffff;
 
 struct SourceFile {
     path: PathBuf,
@@ -73,6 +76,9 @@ pub async fn take_from(settings: &StoreSettings, folder: &Path) -> anyhow::Resul
     }
     fs::remove_dir_all(&scratch)?;
     database.close().await?;
+    for data in [folder.to_owned(), folder.join("data")] {
+        report.extend(backups::commands::actions_only_in(&settings.machine()?, &data, &crate::rights::all()).await?);
+    }
     Ok(report.join("\n") + "\n")
 }
 
@@ -140,7 +146,15 @@ async fn take_till(
         let copies = stored.after(source, till, position).await?;
         let Some(last) = copies.last() else { return Ok(()) };
         position = last.position;
-        for copy in copies {
+        for mut copy in copies {
+            if let Document::ReceiptClosed(receipt) = &mut copy.document
+                && has_namesake(transaction, receipt).await?
+            {
+                receipt.uid = ReceiptId(Uuid::from_u128(receipt.uid.0.as_u128() ^ NAMESAKE_BITS));
+                tally.known += 1;
+                tally.clashing.push(copy);
+                continue;
+            }
             let outcome = take_copy(transaction, &copy, till).await?;
             let Document::ReceiptClosed(receipt) = &copy.document else { continue };
             match outcome {
@@ -150,6 +164,14 @@ async fn take_till(
             }
         }
     }
+}
+
+/// A receipt that was open during a backup may have ended in another way after the restore, under the same id.
+async fn has_namesake(db: &dyn Executor, receipt: &Receipt) -> Result<bool, DbErr> {
+    let stored = trade::receipts::find(db, &ReceiptKey::Uid(receipt.uid)).await?;
+    Ok(stored.is_some_and(|stored| {
+        !stored.kind.is_closed() || stored.decode().is_ok_and(|known| known.total != receipt.total)
+    }))
 }
 
 async fn take_copy(

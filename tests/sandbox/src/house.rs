@@ -202,7 +202,8 @@ impl House {
     /// Waits until every machine is online and in step with the server, and has no receipt left to report.
     pub async fn agree(&self) {
         until("all machines agree", async || {
-            let (programme, mut halls) = self.venue(|venue, _| (venue.programme(), venue.timetable().halls().clone())).await;
+            let (programme, mut halls) =
+                self.venue(|venue, _| (venue.programme(), venue.timetable().halls().clone())).await;
             halls.retain(|_, hall| !hall.design.is_removed);
             for (_, till) in self.chain.tills() {
                 let office = self.office(till.0);

@@ -213,7 +213,9 @@ pub(super) async fn submit_key(page: BackupsPage) -> HttpResult {
 }
 
 pub(super) async fn replace_key(page: BackupsPage) -> HttpResult {
-    scheduler_of(&page)?;
-    setup::replace_key(&page.server, &page.principal.name, page.clock.now_ms()).await.map_err(HttpError::internal)?;
+    let old = scheduler_of(&page)?.recovery_key().await.map_err(HttpError::internal)?;
+    setup::replace_key(&page.server, &old, &page.principal.name, page.clock.now_ms())
+        .await
+        .map_err(HttpError::internal)?;
     Ok(redirect(KEY))
 }

@@ -70,6 +70,10 @@ impl S3Folder {
         })
     }
 
+    pub(super) fn beside(&self, folder: &str) -> S3Folder {
+        S3Folder { prefix: format!("{}{folder}/", self.place_prefix), ..self.clone() }
+    }
+
     pub(super) fn place_address(&self) -> &str {
         &self.address
     }

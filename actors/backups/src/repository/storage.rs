@@ -74,6 +74,17 @@ impl BackupStorage {
         })
     }
 
+    /// Returns another repository's folder in the same place.
+    pub(super) fn beside(&self, folder: &str) -> BackupStorage {
+        match self {
+            BackupStorage::Folder(own) => BackupStorage::Folder(own.with_file_name(folder)),
+            BackupStorage::S3(own) => BackupStorage::S3(Box::new(own.beside(folder))),
+            BackupStorage::Office(own) => {
+                BackupStorage::Office(OfficeFolder { repository: folder.to_owned(), ..own.clone() })
+            }
+        }
+    }
+
     pub(super) fn address_of(&self, path: &str) -> PathBuf {
         match self {
             BackupStorage::Folder(folder) => folder.join(path),

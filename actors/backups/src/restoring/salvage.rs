@@ -117,14 +117,16 @@ pub(crate) struct SalvageSummary {
     pub(crate) redone_count: usize,
 }
 
-struct Salvage {
-    notice: BufWriter<File>,
+struct Salvage<W> {
+    notice: W,
     backup: Option<DatabaseConnection>,
     backup_ms: i64,
+    /// Without a restore nothing is done again, so every action counts as lost.
+    will_redo: bool,
     summary: SalvageSummary,
 }
 
-impl Salvage {
+impl<W: Write> Salvage<W> {
     /// `actions` are in the order of their ids.
     async fn add(&mut self, actions: Vec<TrailAction>) -> anyhow::Result<()> {
         let Some((first, last)) = actions.first().zip(actions.last()) else { return Ok(()) };
@@ -140,10 +142,11 @@ impl Salvage {
 
         for action in actions.into_iter().filter(|action| !ids_in_backup.contains(&action.id)) {
             writeln!(self.notice, "{}", action.to_json())?;
-            if action.area.is_empty() || (self.backup.is_none() && action.at_ms < self.backup_ms) {
+            let may_be_known = self.backup.is_none() || !self.will_redo;
+            if action.area.is_empty() || (may_be_known && action.at_ms < self.backup_ms) {
                 continue;
             }
-            if action.redo.is_some() {
+            if self.will_redo && action.redo.is_some() {
                 self.summary.redone_count += 1;
             } else {
                 self.summary.lost_count += 1;
@@ -176,6 +179,28 @@ impl Salvage {
     }
 }
 
+/// Lists the actions that another copy of a server's database has and `own` lacks. It is empty for another installation.
+pub(crate) async fn compare_trails(other: &Location, own: &Location) -> anyhow::Result<SalvageSummary> {
+    let lineages = Lineage::of(other).await.zip(Lineage::of(own).await);
+    let Some((_, own_lineage)) = lineages.filter(|(other, own)| other.is_same_as(own)) else {
+        return Ok(SalvageSummary::default());
+    };
+    let database = open_to_read(other).await?;
+    let own = open_to_read(own).await?;
+    let summary = SalvageSummary::default();
+    let mut salvage = Salvage {
+        notice: std::io::sink(),
+        backup: Some(own.clone()),
+        backup_ms: own_lineage.pruned_to_ms,
+        will_redo: false,
+        summary,
+    };
+    salvage.add_trail(&database).await?;
+    database.close().await?;
+    own.close().await?;
+    Ok(salvage.summary)
+}
+
 pub(super) async fn write_notice(sources: &SalvageSources<'_>, to: &Path) -> anyhow::Result<SalvageSummary> {
     let backup_location = Location::File(sources.backup.to_owned());
     let backup_lineage = Lineage::of(&backup_location).await;
@@ -186,6 +211,7 @@ pub(super) async fn write_notice(sources: &SalvageSources<'_>, to: &Path) -> any
         notice: BufWriter::new(create_private(to)?),
         backup: open_to_read(&backup_location).await.ok(),
         backup_ms: sources.backup_ms,
+        will_redo: true,
         summary: SalvageSummary::default(),
     };
 

@@ -41,6 +41,9 @@ pub enum RestoreFailure {
     MistypedKey,
     OtherKey,
     NoBackups,
+    ReplacedKey {
+        times: Vec<NaiveDateTime>,
+    },
     TooEarly {
         times: Vec<NaiveDateTime>,
     },
@@ -95,6 +98,9 @@ impl RestoreFailure {
         match self {
             RestoreFailure::MistypedKey => validation_error!("recovery_key", "bad-recovery-key"),
             RestoreFailure::OtherKey => validation_error!("recovery_key", "bad-recovery-key-other"),
+            RestoreFailure::ReplacedKey { times } => {
+                validation_error!("recovery_key", "bad-recovery-key-replaced", times = list(times))
+            }
             RestoreFailure::NoBackups => validation_error!("place", "bad-backup-none"),
             RestoreFailure::TooEarly { times } => validation_error!("until", "bad-backup-early", times = list(times)),
             RestoreFailure::Damaged { file, times } => {

@@ -571,7 +571,7 @@ stopped-title = The till cannot start
 stopped-what = No receipt is lost. The till keeps trying to start.
 stopped-do-1 = 1. Look at the disk and the devices: power, cables, free space.
 stopped-do-2 = 2. Leave with Ctrl+Q and start the till again.
-stopped-do-3 = 3. If that does not help, call support and read them the reason.
+stopped-do-3 = 3. If its data is damaged, leave and run “store-node repair”. Otherwise call support.
 stopped-foot = Ctrl+Q = leave
 
 ## Refusals

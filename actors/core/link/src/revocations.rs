@@ -63,7 +63,12 @@ pub(crate) async fn revoke_token(db: &dyn Executor, name: &str, current_sha256: 
     let Some(sha256) = revoke.fetch_column(db).await?.pop() else {
         return Ok(false);
     };
-    write_to_trail(db, name, Revocation::Token { sha256 }).await
+    let revocation = Revocation::Token { sha256 };
+    if current_sha256.is_empty() {
+        return write_to_trail(db, name, revocation).await;
+    }
+    // A whole shop gives its store a new token at every start, and nobody needs to read of that.
+    trail::write(db, &TrailAction::unlisted(Redo::step(REDO, &revocation))).await
 }
 
 async fn write_to_trail(db: &dyn Executor, name: &str, revocation: Revocation) -> Result<bool, DbErr> {

@@ -12,6 +12,7 @@ use devices::fiscal::{FiscalDevice, FiscalDocument, FiscalDocumentKind, FiscalEr
 use domain::ids::{OperatorNumber, ReceiptId};
 use domain::money::Money;
 use domain::receipt::fiscal::Buyer;
+use domain::receipt::{LineSource, ReceiptState};
 use domain::sale_error::SaleError;
 use domain::shift::{Shift, ShiftContribution};
 use futures_util::future::BoxFuture;
@@ -265,8 +266,10 @@ async fn record_missing(
         refused(SaleError::WaitingForFiscal)
     })?;
 
-    let first = till_state.status().next_sequence;
     let count = missing.receipts.len() as u64;
+    let is_unknown = missing.is_incomplete || !devices.fiscal.is_present();
+    let basket_dropped = (is_unknown || count > 0) && has_stale_basket(till_state);
+    let first = till_state.status().next_sequence - u64::from(basket_dropped);
     let documents = missing
         .receipts
         .iter()
@@ -276,7 +279,6 @@ async fn record_missing(
         let reason = "the memory of the till was lost; compare its last receipts with the registrar's cabinet";
         loss_note(till_state, String::new(), reason.to_owned(), None)
     });
-    let is_unknown = missing.is_incomplete || !devices.fiscal.is_present();
     let skipped = if is_unknown { numbers_to_skip(till_state).await? } else { 0 };
     let jump = is_unknown.then(|| {
         let reason = "the memory of the till was lost; receipts that it had not sent may have these numbers";
@@ -285,8 +287,25 @@ async fn record_missing(
     let documents = documents.chain(unchecked).chain(jump).collect();
     tracing::warn!(documents = recovered.documents, missing = count, "restored lost documents from the store");
     let shift_closed = missing.shift_closed;
-    let record = JournalRecord::TakenBack { documents: recovered.documents, missing: count, shift_closed, skipped };
+    let record = JournalRecord::TakenBack {
+        documents: recovered.documents,
+        missing: count,
+        shift_closed,
+        skipped,
+        basket_dropped,
+    };
     till_state.commit(TillChanges { documents, ..TillChanges::of(vec![record]) }).await
+}
+
+/// A basket that was open during the backup has ended since, and its id and number belong to that receipt. One that has
+/// taken money, or that a check or an order waits for, must still be ended by a cashier.
+fn has_stale_basket(till_state: &TillState) -> bool {
+    till_state.receipt().is_some_and(|receipt| {
+        let is_last = receipt.opening().sequence + 1 == till_state.status().next_sequence;
+        let is_awaited =
+            receipt.order().is_some() || receipt.lines().iter().any(|line| line.source == LineSource::Ordered);
+        is_last && !is_awaited && *receipt.state() == ReceiptState::Open && receipt.tenders().is_empty()
+    })
 }
 
 async fn numbers_to_skip(till_state: &TillState) -> Result<u64, TillError> {

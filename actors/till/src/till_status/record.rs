@@ -117,6 +117,9 @@ pub enum JournalRecord {
         /// So many further numbers are left out, because lost receipts may have them.
         #[serde(default)]
         skipped: u64,
+        /// The open receipt is forgotten, and its number is the first that is missing or skipped.
+        #[serde(default)]
+        basket_dropped: bool,
     },
     /// The device had a shift open that this till knows nothing of; it was closed.
     StrayShiftClosed {

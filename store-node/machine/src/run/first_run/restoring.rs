@@ -49,6 +49,7 @@ async fn explain(error: RepositoryError, place: &BackupPlace, key: RecoveryKey) 
         RepositoryError::MistypedKey => RestoreFailure::MistypedKey,
         RepositoryError::OtherKey => RestoreFailure::OtherKey,
         RepositoryError::NoBackups => RestoreFailure::NoBackups,
+        RepositoryError::ReplacedKey => RestoreFailure::ReplacedKey { times: backup_times(place, key).await },
         RepositoryError::TooEarly => RestoreFailure::TooEarly { times: backup_times(place, key).await },
         RepositoryError::Damaged(file) => RestoreFailure::Damaged { file, times: backup_times(place, key).await },
         RepositoryError::Other(error) => RestoreFailure::Unreadable(format!("{error:#}")),
