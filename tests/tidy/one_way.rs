@@ -117,3 +117,13 @@ fn the_fields_of_a_form_are_those_of_a_struct() {
     let homes = ["actors/core/web/", "actors/core/program/src/recovery.rs"];
     none(outside(&homes, reads_by_literal, "reads a field by its name; make it a field of a `Lenient` struct"));
 }
+
+#[test]
+fn children_that_follow_a_list_have_one_roster() {
+    let lacks_roster = |source: &Source| {
+        !source.path.starts_with("actors/core/runtime/")
+            && !source.lines.iter().any(|line| line.code.contains("ChildRoster"))
+    };
+    let stops_child = |line: &Line| !line.is_test && line.code.contains(".remove_child(");
+    none(lines(lacks_roster, stops_child, "stops children by a list of its own; use `runtime::roster::ChildRoster`"));
+}

@@ -26,6 +26,7 @@ use std::time::Duration;
 use link::requests::Question;
 use program::feature::{NodeContext, Registration};
 use program::recovery::FeatureRecovery;
+use runtime::clock::DAY_MS;
 use runtime::concerns::Concern;
 use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
@@ -45,7 +46,7 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
 };
 
 /// The log keeps an entry for three years.
-const LOG_RETENTION_MS: i64 = 1_096 * 86_400_000;
+const LOG_RETENTION_MS: i64 = 1_096 * DAY_MS;
 const TOKEN_CHECK_INTERVAL: Duration = Duration::from_secs(10);
 const PRUNE_INTERVAL: Duration = Duration::from_secs(3_600);
 

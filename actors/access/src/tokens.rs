@@ -3,14 +3,14 @@
 use db::database::Database;
 use db::{Executor, QueryExt, SelectExt};
 use migrations::access::api_token;
-use runtime::clock::Clock;
+use runtime::clock::{Clock, DAY_MS};
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder};
 use serde_json::Value;
 
 use crate::{account_changes, recovery};
 
 /// The alarm about a token begins so long before it expires, and ends as long after.
-const WARNING_MS: i64 = 14 * 86_400_000;
+const WARNING_MS: i64 = 14 * DAY_MS;
 
 pub(crate) async fn all(db: &dyn Executor) -> Result<Vec<api_token::Model>, DbErr> {
     api_token::Entity::find().order_by_asc(api_token::Column::Name).fetch_all(db).await

@@ -7,7 +7,7 @@ use db::database::Database;
 use db::incidents;
 use messages::v1::business::Directory;
 use program::feature::NodeContext;
-use runtime::clock::Clock;
+use runtime::clock::{Clock, DAY_MS};
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
 use sea_orm::{DbErr, FromQueryResult};
@@ -15,7 +15,7 @@ use uuid::Uuid;
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(10);
 /// A shift ends after a day, and a shop may leave its last one open over a weekend.
-const OPEN_MAX_MS: i64 = 4 * 86_400_000;
+const OPEN_MAX_MS: i64 = 4 * DAY_MS;
 const KIND: &str = "shift_abandoned";
 
 /// Only the last two shifts of each till are checked.

@@ -14,7 +14,7 @@ use link::notifier::Notifier;
 use migrations::backups::{trail_batch, trail_head};
 use migrations::shared::trail_action;
 use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
-use runtime::clock::{Clock, TrustedTime};
+use runtime::clock::{Clock, DAY_MS, TrustedTime};
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
 use sea_orm::sea_query::Expr;
@@ -26,7 +26,7 @@ use serde::{Deserialize, Serialize};
 use crate::{losses, now_ms};
 
 /// This is as long as links keep documents for a node that has lost them.
-pub(crate) const RETENTION_MS: i64 = 35 * 86_400_000;
+pub(crate) const RETENTION_MS: i64 = 35 * DAY_MS;
 const PRUNE_INTERVAL: Duration = Duration::from_secs(600);
 /// Rows that one statement deletes, so that other writers do not wait long.
 const PRUNED_MAX: usize = 20_000;

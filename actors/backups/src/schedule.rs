@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
+use runtime::clock::DAY_MS;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -10,7 +11,6 @@ use crate::copying::PostgresHandling;
 
 /// Backups go here, within the data folder, unless the schedule names a folder.
 pub(crate) const DEFAULT_FOLDER: &str = "backups";
-const DAY_MS: i64 = 86_400_000;
 
 /// The table `[backup]` of the settings, or what was set on the page.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -7,6 +7,7 @@ use std::time::Duration;
 use anyhow::Context;
 use db::node_settings;
 use link::requests::Question;
+use runtime::clock::MINUTE_MS;
 use runtime::concerns::Concern;
 use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
@@ -27,7 +28,6 @@ pub(crate) const SETTING: &str = "backup";
 const FIRST_CHECK_AFTER: Duration = Duration::from_secs(50);
 const CHECK_INTERVAL: Duration = Duration::from_secs(10);
 const RETRY_AFTER_MS: i64 = 10 * MINUTE_MS;
-const MINUTE_MS: i64 = 60_000;
 
 pub(crate) enum BackupTarget {
     /// Somebody has chosen this place for encrypted backups.

@@ -59,7 +59,7 @@ pub(crate) use limits::UnusualNumber;
 pub use list::{ListChoices, ListDialog, ListPurpose};
 pub use menu::{CashierMenu, MenuRow, rows};
 pub(crate) use orders::OrderChoice;
-pub use overlay::{Overlay, UnreadError};
+pub use overlay::{CashierOverlay, UnreadError};
 pub(crate) use page::{Confirmation, ScreenPage};
 pub use page::{InfoDialog, Notice};
 pub(crate) use payment::exact_amount;
@@ -78,7 +78,7 @@ pub struct Screen {
     pub(crate) language: Language,
     /// Leaving stops the store's server too.
     pub(crate) has_server: bool,
-    pub(crate) overlay: Overlay,
+    pub(crate) overlay: CashierOverlay,
     pub(crate) prompt: PromptState,
     /// The scroll position of the help, while it is open.
     pub(crate) help: Option<usize>,
@@ -144,7 +144,7 @@ impl Screen {
         self.trouble = trouble;
     }
 
-    pub fn overlay(&self) -> &Overlay {
+    pub fn overlay(&self) -> &CashierOverlay {
         &self.overlay
     }
 

@@ -12,6 +12,7 @@ use lettre::transport::smtp::extension::ClientId;
 use lettre::{Address, AsyncSmtpTransport, AsyncTransport, Tokio1Executor};
 use program::http::{self, HttpEndpoint, Method, Response, TrustedRoots, Uri};
 use ring::hmac;
+use runtime::clock::DAY_MS;
 use tokio::sync::Mutex;
 use tokio::time::{Instant, timeout};
 
@@ -29,7 +30,7 @@ const ANSWER_BODY_TIMEOUT: Duration = Duration::from_secs(1);
 const ANSWER_BYTES_MAX: usize = 65_536;
 const ERROR_CHARS_MAX: usize = 300;
 /// A receiver may ask for a pause of at most a day.
-pub(crate) const PAUSE_MAX_MS: i64 = 86_400_000;
+pub(crate) const PAUSE_MAX_MS: i64 = DAY_MS;
 /// These refuse our sign-in and not the mail, which goes out once the settings are corrected.
 pub(crate) const SIGN_IN_CODES: [&str; 4] = ["530", "534", "535", "538"];
 

@@ -33,6 +33,7 @@ use program::recovery::FeatureRecovery;
 use runtime::clock::{Clock, ClockGuard};
 use runtime::concerns::Concern;
 use runtime::periodic_task::PeriodicTask;
+use runtime::roster::ChildRoster;
 use runtime::spec::Strategy;
 use web::texts::Texts;
 
@@ -102,12 +103,13 @@ pub fn register(
     let node = context.tree.node();
     let tree = context.tree.group("dispatch", Strategy::OneForOne);
     let followed = outbox.clone();
-    let roster = roster::SenderRoster::new(senders.clone());
+    let roster = ChildRoster::default();
+    let factory = senders.clone();
     tree.child(PeriodicTask::spec("dispatch/roster", Duration::ZERO, ROSTER_INTERVAL, async move || {
         followed.recent.forget_old();
         let stored = followed.channels.reload().await?;
         match node.get() {
-            Some(node) => roster.follow(node, stored).await,
+            Some(node) => factory.follow(&roster, node, stored).await,
             None => Ok(()),
         }
     }));

@@ -13,7 +13,7 @@ use lettre::message::{Attachment, Mailbox, MultiPart, SinglePart};
 use migrations::dispatch::delivery;
 use program::feature::NodeContext;
 use program::mail::MailedFile;
-use runtime::clock::{ClockGuard, TrustedTime};
+use runtime::clock::{ClockGuard, DAY_MS, TrustedTime};
 use sea_orm::sea_query::Expr;
 use sea_orm::{DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect};
 use serde_json::Value;
@@ -30,7 +30,7 @@ use crate::recent_packs::RecentPacks;
 use crate::sender::FAILED;
 use crate::settings::{AlarmRecipient, Webhook};
 
-const RETENTION_MS: i64 = 7 * 86_400_000;
+const RETENTION_MS: i64 = 7 * DAY_MS;
 /// RFC 5321 sets this limit.
 const ADDRESS_BYTES_MAX: usize = 254;
 /// Mail servers commonly refuse more, once it is encoded.

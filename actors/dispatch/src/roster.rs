@@ -1,6 +1,5 @@
 //! Gives each channel its own senders, so that a slow receiver delays no other.
 
-use std::cell::RefCell;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -8,6 +7,7 @@ use db::database::Database;
 use db::partitions::PartitionShare;
 use runtime::node::{Node, Tree};
 use runtime::periodic_task::PeriodicTask;
+use runtime::roster::ChildRoster;
 use runtime::spec::ChildSpec;
 use tokio::sync::watch;
 
@@ -15,6 +15,7 @@ use crate::book::ChannelsById;
 use crate::channel::{DeliveryChannel, WebhookCaller};
 use crate::pack_sender::PackSender;
 use crate::recent_packs::RecentPacks;
+use crate::stored::StoredChannel;
 use crate::{POLL_INTERVAL, sender};
 
 fn sender_path(channel: &str) -> String {
@@ -68,32 +69,25 @@ impl SenderFactory {
             node.add_child(channel.name(), move || factory.sender(channel)).await;
         }
     }
-}
 
-/// Starts and stops the senders of the channels that are set up on pages.
-pub(crate) struct SenderRoster {
-    factory: SenderFactory,
-    working: RefCell<ChannelsById>,
-}
-
-impl SenderRoster {
-    pub(crate) fn new(factory: SenderFactory) -> SenderRoster {
-        SenderRoster { factory, working: RefCell::default() }
-    }
-
-    pub(crate) async fn follow(&self, node: &Node, wanted: ChannelsById) -> anyhow::Result<()> {
-        let working = self.working.borrow().clone();
-        for id in working.keys().filter(|id| wanted.get(*id) != working.get(*id)) {
+    /// Starts and stops the senders of the channels that are set up on pages.
+    pub(crate) async fn follow(
+        &self,
+        roster: &ChildRoster<StoredChannel>,
+        node: &Node,
+        wanted: ChannelsById,
+    ) -> anyhow::Result<()> {
+        let stop = async |id: &str| {
             node.remove_child(sender_path(id)).await;
             node.remove_child(pack_sender_path(id)).await;
-            self.working.borrow_mut().remove(id);
-        }
-        for (id, stored) in wanted.into_iter().filter(|(id, stored)| working.get(id) != Some(stored)) {
+        };
+        let start = async |_: &str, stored: &StoredChannel| {
             // A recipient of alarms has no sender of its own.
-            let Some(channel) = DeliveryChannel::all(&stored.settings().unwrap_or_default())?.pop() else { continue };
-            self.working.borrow_mut().insert(id, stored);
-            self.factory.add_to_node(node, channel).await;
-        }
-        Ok(())
+            if let Some(channel) = DeliveryChannel::all(&stored.settings().unwrap_or_default())?.pop() {
+                self.add_to_node(node, channel).await;
+            }
+            Ok(())
+        };
+        roster.follow(wanted, stop, start).await
     }
 }

@@ -11,6 +11,7 @@ use actix_web::{Error, HttpRequest, HttpResponse, HttpResponseBuilder};
 use data_encoding::{BASE64, HEXLOWER};
 use futures_util::{StreamExt, TryStreamExt};
 use ring::hmac;
+use runtime::clock::DAY_MS;
 use sha2::{Digest, Sha256};
 use tokio::io::AsyncWriteExt;
 use tokio::time::{Instant, timeout_at};
@@ -21,7 +22,6 @@ use crate::partner::{Exchange, Partner};
 
 /// The name of the cookie that carries a [`session`].
 pub const COOKIE: &str = "openstore_exchange";
-const DAY_MS: i64 = 86_400_000;
 
 /// The partner of this format whose Basic credentials or session the request has, or that lists its address. Otherwise
 /// 401, or 429 after several wrong attempts.

@@ -2,22 +2,22 @@
 //! stops those that are set up on pages. In a head office of several processes, `partners/cutter` cuts the batches of
 //! the partitions that its process leases.
 
-use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use anyhow::Context;
 use db::partitions::PartitionShare;
 use messages::v1::exchange::FileIntake;
 use program::feature::{NodeContext, Registration};
 use runtime::node::{Node, Tree};
 use runtime::periodic_task::PeriodicTask;
+use runtime::roster::ChildRoster;
 use runtime::spec::Strategy;
 use uuid::Uuid;
 
 use crate::cut_orders::{ORDER_POLL_INTERVAL, PartitionCutter};
-use crate::partner::{CuttingPlace, Exchange, Partner};
-use crate::settings::ExchangeSettings;
+use crate::partner::{CuttingPlace, Exchange};
+use crate::settings::{ExchangeSettings, PartnerSettings};
 use crate::{pages, worker};
 
 /// The roster polls, because the page may have been served by another process.
@@ -40,13 +40,15 @@ pub fn register(context: &mut NodeContext, intake: Arc<dyn FileIntake>, works: b
     }
 
     let node = context.tree.node();
-    let roster = PartnerRoster { exchange: exchange.clone(), process: Uuid::now_v7(), working: RefCell::default() };
+    let roster = ChildRoster::default();
+    let followed = exchange.clone();
+    let process = Uuid::now_v7();
     let follow_book = async move || {
-        roster.exchange.reload().await?;
-        if let Some(node) = node.get().filter(|_| works) {
-            roster.match_workers(node).await;
+        followed.reload().await?;
+        match node.get().filter(|_| works) {
+            Some(node) => match_workers(&roster, node, &followed, process).await,
+            None => Ok(()),
         }
-        anyhow::Ok(())
     };
     context.tree.group("partners", Strategy::OneForOne);
     context.tree.child(PeriodicTask::spec("partners/roster", Duration::ZERO, ROSTER_INTERVAL, follow_book));
@@ -65,30 +67,19 @@ pub fn add_actors(tree: &mut Tree, exchange: &Exchange) {
     }
 }
 
-struct PartnerRoster {
-    exchange: Exchange,
+async fn match_workers(
+    roster: &ChildRoster<PartnerSettings>,
+    node: &Node,
+    exchange: &Exchange,
     process: Uuid,
-    working: RefCell<BTreeMap<String, Partner>>,
-}
-
-impl PartnerRoster {
-    async fn match_workers(&self, node: &Node) {
-        let working = self.working.borrow().clone();
-        for name in working.keys().filter(|name| self.exchange.partner(name).is_none()) {
-            node.remove_child(worker::path_of(name)).await;
-            self.working.borrow_mut().remove(name);
-        }
-        for partner in self.exchange.partners() {
-            let name = partner.name.clone();
-            let is_unchanged = working.get(&name).is_some_and(|known| known.settings == partner.settings);
-            if is_unchanged || self.exchange.book.is_in_file(&name) {
-                continue;
-            }
-            node.remove_child(worker::path_of(&name)).await;
-            self.working.borrow_mut().insert(name.clone(), partner.clone());
-            let process = self.process;
-            let cutting = self.exchange.cutting;
-            node.add_child(format!("exchange-{name}"), move || worker::spec(partner, process, cutting)).await;
-        }
-    }
+) -> anyhow::Result<()> {
+    let on_pages = exchange.partners().into_iter().filter(|partner| !exchange.book.is_in_file(&partner.name));
+    let wanted = on_pages.map(|partner| (partner.name.clone(), partner.settings.clone())).collect();
+    let cutting = exchange.cutting;
+    let start = async |name: &str, _: &PartnerSettings| {
+        let partner = exchange.partner(name).context("the partner has just been removed")?;
+        node.add_child(format!("exchange-{name}"), move || worker::spec(partner, process, cutting)).await;
+        Ok(())
+    };
+    roster.follow(wanted, async |name| node.remove_child(worker::path_of(name)).await, start).await
 }

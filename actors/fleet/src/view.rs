@@ -8,7 +8,7 @@ use domain::ability::Capability;
 use link::downlinks::PeerStatus;
 use messages::v1::business::Directory;
 use messages::v1::view::TillMode;
-use runtime::clock::describe_difference;
+use runtime::clock::{DAY_MS, describe_difference};
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -17,7 +17,7 @@ use crate::wire::{NodeReport, OFFICE, Versions, store_of};
 /// A report that has not changed is repeated this often.
 pub(crate) const HEARTBEAT: Duration = Duration::from_secs(120);
 /// A node that has been silent for this long was taken out of service.
-const RETIRED_AFTER_MS: i64 = 30 * 86_400_000;
+const RETIRED_AFTER_MS: i64 = 30 * DAY_MS;
 /// A view that is older says nothing about the present.
 const FRESH_MS: i64 = 30_000;
 /// Fewer unsent documents are just on their way.

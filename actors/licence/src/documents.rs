@@ -6,12 +6,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::NaiveDate;
 use domain::ids::{StoreId, TillId};
+use runtime::clock::DAY_MS;
 use serde::{Deserialize, Serialize};
 
 use crate::keys::LicencePublicKey;
 use crate::reason::LicenceReason;
 use crate::signed::Signable;
-use crate::time::{DAY_MS, start_ms};
+use crate::time::start_ms;
 
 /// The product of a retail till.
 pub const RETAIL: &str = "store";

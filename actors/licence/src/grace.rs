@@ -2,11 +2,12 @@
 
 use std::cmp::Reverse;
 
+use runtime::clock::DAY_MS;
 use serde::{Deserialize, Serialize};
 
 use crate::documents::{AfterGrace, Licence};
 use crate::reason::LicenceReason;
-use crate::time::{DAY_MS, start_ms};
+use crate::time::start_ms;
 
 const EXPIRY_NOTICE_DAYS: i64 = 15;
 

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use link::requests::LinkRequest;
+use runtime::clock::MINUTE_MS;
 use serde::{Deserialize, Serialize};
 
 use crate::check_in::{CheckInGrant, NAME_BYTES_MAX};
@@ -12,7 +13,6 @@ use crate::grace::{self, GraceStage, LicenceFault};
 use crate::keys::vendor_keys;
 use crate::reason::LicenceReason;
 use crate::signed::Signed;
-use crate::time::MINUTE_MS;
 
 /// Ten missed heartbeats free a seat.
 pub const LEASE_MS: i64 = 10 * MINUTE_MS;

@@ -5,6 +5,7 @@ mod recount;
 mod share;
 
 use domain::ids::TillId;
+use runtime::clock::{DAY_MS, HOUR_MS};
 use serde::{Deserialize, Serialize};
 
 use crate::check_in::{CheckIn, CheckInGrant, is_plausible};
@@ -13,7 +14,7 @@ use crate::grace::{self, GraceStage, LicenceFault};
 use crate::keys::{SecretKey, vendor_keys};
 use crate::reason::LicenceReason;
 use crate::signed::Signed;
-use crate::time::{DAY_MS, HOUR_MS, LicenceTime, SKEW_MS, start_ms};
+use crate::time::{LicenceTime, SKEW_MS, start_ms};
 
 pub use recount::RECOUNT_MS;
 pub use share::{PoolTotals, SeatUsage, StoreShare};

@@ -1,11 +1,9 @@
 //! Time that cannot be turned back by setting a clock. All values are milliseconds since 1970.
 
 use chrono::{NaiveDate, NaiveTime};
+use runtime::clock::{DAY_MS, HOUR_MS, MINUTE_MS};
 use serde::{Deserialize, Serialize};
 
-pub const MINUTE_MS: i64 = 60_000;
-pub const HOUR_MS: i64 = 60 * MINUTE_MS;
-pub const DAY_MS: i64 = 24 * HOUR_MS;
 /// How far the clocks of two nodes may differ.
 pub const SKEW_MS: i64 = 5 * MINUTE_MS;
 /// A clock that jumps further ahead than this is taken to be wrong.

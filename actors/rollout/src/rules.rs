@@ -5,6 +5,7 @@ pub mod standing;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use runtime::clock::MINUTE_MS;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -12,7 +13,6 @@ use uuid::Uuid;
 use crate::release::ReleaseVersion;
 use crate::wire::{UpgradeProgress, UpgradeReport, UpgradeState};
 
-const MINUTE_MS: i64 = 60_000;
 pub const DEFAULT_STAGES: [&str; 3] = ["1%", "10%", "100%"];
 pub const DEFAULT_SOAK_MINUTES: u32 = 12 * 60;
 pub const DEFAULT_PATIENCE_MINUTES: u32 = 24 * 60;

@@ -1,6 +1,8 @@
 //! Starts and stops the keepers of a store's scales: those of its settings file, and those that the head office names.
 
 use std::collections::BTreeMap;
+use std::convert::Infallible;
+use std::sync::Arc;
 use std::time::Duration;
 
 use domain::ids::StoreId;
@@ -8,6 +10,7 @@ use link::datasets::read::by_keys;
 use messages::v1::scales::{ScaleDevice, Scales};
 use messages::v1::settings::{SettingsSection, TILL_SETTINGS};
 use runtime::node::{ChildRef, Node, Tree};
+use runtime::roster::ChildRoster;
 use runtime::spec::{ChildSpec, Strategy};
 use sea_orm::{DatabaseConnection, DbErr};
 use tokio::sync::watch;
@@ -19,25 +22,16 @@ use crate::view::{ScalePhase, ScaleView};
 /// A scale may take this long to finish the articles in progress.
 const SCALE_SHUTDOWN: Duration = Duration::from_secs(10);
 
-#[derive(Clone)]
-struct RosterEntry {
-    /// It is `None` if the scale is left alone, because this version cannot drive it or the file has its address.
-    keeper: Option<ChildRef<ScaleKeeper>>,
-    source: ScaleSource,
-}
-
-#[derive(Clone, PartialEq)]
-enum ScaleSource {
-    File { address: String },
-    HeadOffice(ScaleDevice),
-}
-
 /// Clones share one list.
 #[derive(Clone)]
 pub struct ScaleRoster {
     store: StoreId,
     ports: KeeperPorts,
-    by_name: watch::Sender<BTreeMap<String, RosterEntry>>,
+    /// These are the addresses of the file's scales, by their names.
+    of_file: BTreeMap<String, String>,
+    planned: Arc<ChildRoster<ScaleDevice>>,
+    /// A scale has none if this version cannot drive it or the file has its address.
+    keepers: watch::Sender<BTreeMap<String, ChildRef<ScaleKeeper>>>,
 }
 
 /// Each scale has its own group, so that one that fails again and again takes no other down with it.
@@ -61,39 +55,36 @@ fn keeper_spec(settings: ScaleSettings, ports: KeeperPorts) -> ChildSpec<ScaleKe
 impl ScaleRoster {
     /// Adds the keepers of the file's scales to the tree.
     pub(crate) fn new(tree: &mut Tree, store: StoreId, of_file: Vec<ScaleSettings>, ports: KeeperPorts) -> ScaleRoster {
-        let mut by_name = BTreeMap::new();
+        let addresses = of_file.iter().map(|settings| (settings.name.clone(), settings.address.clone())).collect();
+        let mut keepers = BTreeMap::new();
         for settings in of_file {
             let name = settings.name.clone();
-            let source = ScaleSource::File { address: settings.address.clone() };
             let keeper = tree.group(group_of(&name), Strategy::OneForOne).child(keeper_spec(settings, ports.clone()));
-            by_name.insert(name, RosterEntry { keeper: Some(keeper), source });
+            keepers.insert(name, keeper);
         }
-        ScaleRoster { store, ports, by_name: watch::Sender::new(by_name) }
+        ScaleRoster { store, ports, of_file: addresses, planned: Arc::default(), keepers: watch::Sender::new(keepers) }
     }
 
     pub fn keeper(&self, name: &str) -> Option<ChildRef<ScaleKeeper>> {
-        self.by_name.borrow().get(name)?.keeper.clone()
+        self.keepers.borrow().get(name).cloned()
     }
 
     /// Makes the keepers match the plan. A scale of the file wins over one with its name or address.
     pub(crate) async fn follow_plan(&self, node: &Node) {
-        let wanted = Vec::from_iter(self.ports.goods.borrow().plan.devices_of(&self.store).cloned());
-        let running = self.by_name.borrow().clone();
-        for (name, entry) in running {
-            if matches!(&entry.source, ScaleSource::HeadOffice(device) if !wanted.contains(device)) {
-                node.remove_child(path_of(&name)).await;
-                self.ports.board.remove(&name);
-                self.by_name.send_modify(|all| drop(all.remove(&name)));
-            }
-        }
-        for device in wanted {
-            let name = device.name.clone();
-            if !self.by_name.borrow().contains_key(&name) {
-                let entry =
-                    RosterEntry { keeper: self.start(node, &device).await, source: ScaleSource::HeadOffice(device) };
-                self.by_name.send_modify(|all| drop(all.insert(name, entry)));
-            }
-        }
+        let devices = Vec::from_iter(self.ports.goods.borrow().plan.devices_of(&self.store).cloned());
+        let wanted = devices.into_iter().filter(|device| !self.of_file.contains_key(&device.name));
+        let stop = async |name: &str| {
+            node.remove_child(path_of(name)).await;
+            self.ports.board.remove(name);
+            self.keepers.send_modify(|all| drop(all.remove(name)));
+        };
+        let start = async |name: &str, device: &ScaleDevice| {
+            let keeper = self.start(node, device).await;
+            self.keepers.send_modify(|all| all.extend(keeper.map(|keeper| (name.to_owned(), keeper))));
+            Ok::<(), Infallible>(())
+        };
+        let Ok(()) =
+            self.planned.follow(wanted.map(|device| (device.name.clone(), device)).collect(), stop, start).await;
     }
 
     async fn start(&self, node: &Node, device: &ScaleDevice) -> Option<ChildRef<ScaleKeeper>> {
@@ -104,12 +95,9 @@ impl ScaleRoster {
                 .put(&device.name, ScaleView { phase: ScalePhase::Unknown, sells: true, ..ScaleView::default() });
             return None;
         };
-        let same_in_file = ScaleSource::File { address: settings.address.clone() };
-        if self.by_name.borrow().values().any(|entry| entry.source == same_in_file) {
+        if self.of_file.values().any(|address| *address == settings.address) {
             return None;
         }
-        // An earlier round may have been stopped after it had added the keeper.
-        node.remove_child(path_of(&device.name)).await;
         let ports = self.ports.clone();
         node.add_child(group_of(&device.name), || keeper_spec(settings, ports)).await
     }

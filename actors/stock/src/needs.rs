@@ -6,11 +6,12 @@ use chrono::{DateTime, Days, FixedOffset, NaiveDate};
 use db::{Executor, QueryExt};
 use domain::quantity::Quantity;
 use domain::stock::document::StockDocumentKind;
+use runtime::clock::DAY_MS;
 use sea_orm::{DbErr, FromQueryResult};
 use web::rights::StoreScope;
 
 use crate::ports::Reservations;
-use crate::rows::{DAY_MS, KEYS_MAX, in_keys, sum, values};
+use crate::rows::{KEYS_MAX, in_keys, sum, values};
 use crate::rules::document::outstanding;
 use crate::rules::supply::{DEMAND_DAYS, ItemDemand, WEEK_DAYS};
 use crate::setup::{self, SupplyTerms};

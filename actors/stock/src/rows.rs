@@ -7,9 +7,6 @@ use sea_orm::{DbBackend, DbErr, Value};
 /// One `IN` list takes at most this many keys.
 pub(crate) const KEYS_MAX: usize = 500;
 
-/// Rows keep their moments in milliseconds.
-pub(crate) const DAY_MS: i64 = 86_400_000;
-
 /// Some values of a row, as an array.
 macro_rules! row {
     ($($value:expr),* $(,)?) => { [$(sea_orm::Value::from($value)),*] };

@@ -19,7 +19,7 @@ use runtime::clock::Clock;
 use runtime::node::Tree;
 use runtime::reference::ActorRef;
 use runtime::spec::{ChildSpec, Overflow, StartError};
-use sea_orm::{ColumnTrait, DbBackend, DbErr, EntityTrait, FromQueryResult, QueryFilter, QuerySelect, Value};
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter, QuerySelect};
 use tokio::sync::oneshot;
 
 use crate::VenueTime;
@@ -28,8 +28,6 @@ use crate::ticket_error::TicketError;
 
 /// The mailbox has room for several requests from each of a few hundred tills and gates.
 const MAILBOX: usize = 2_048;
-/// One statement has at most this many rows, because SQLite takes 32,766 values.
-const ROWS_AT_ONCE_MAX: usize = 500;
 
 pub trait WriterState: Default + Unpin + 'static {
     /// Returns each table with its kind in the database.
@@ -126,19 +124,6 @@ impl<S: WriterState> WriterHandle<S> {
             _ => Err(TicketError::NoAnswer),
         }
     }
-}
-
-/// Returns `head` followed by the rows as VALUES, in as few statements as possible.
-pub(crate) fn inserts<const N: usize>(head: &str, rows: Vec<[Value; N]>) -> Vec<RawSql> {
-    let mut statements = Vec::new();
-    let mut rows = rows.into_iter();
-    while rows.len() > 0 {
-        let count = rows.len().min(ROWS_AT_ONCE_MAX);
-        let mut text = format!("{head} ");
-        db::bulk::places(&mut text, DbBackend::Sqlite, count, N);
-        statements.push(db::sql(text, Vec::from_iter(rows.by_ref().take(count)).into_flattened()));
-    }
-    statements
 }
 
 #[derive(FromQueryResult)]

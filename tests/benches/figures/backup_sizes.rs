@@ -90,6 +90,9 @@ pub(crate) async fn measure(table: &mut Table) {
     for _ in 0..past_days {
         shop.sell(RECEIPTS_A_DAY).await;
     }
+    // Years of receipts have come at once, and their index would otherwise be counted in the first hour.
+    receipt_index::folding::catch_up(&shop.books.database).await.expect("the index is made");
+    shop.books.stock.catch_up().await.expect("the sales are posted");
     let first_mb = back_up(&office).await;
     let database_mb = shop.database_mb().await;
     let mut row =

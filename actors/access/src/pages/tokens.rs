@@ -1,7 +1,7 @@
 //! Tokens of machines: issued with a role, stores, scopes and an expiry, shown once, and revoked.
 
 use migrations::access::api_token;
-use runtime::clock::Clock;
+use runtime::clock::{Clock, DAY_MS};
 use serde::Deserialize;
 use serde_json::json;
 use web::authentication::{hash_of, random_token};
@@ -152,7 +152,7 @@ async fn issue(page: &AdminPage, form: &TokenForm) -> Result<Flash, HttpError> {
         stores: json!(grant.stores).to_string(),
         rights: grant.rights.join(","),
         issued_by: page.principal.name.clone(),
-        expires_ms: Clock::system().now_ms() + days * 86_400_000,
+        expires_ms: Clock::system().now_ms() + days * DAY_MS,
     };
     tokens::issue(&page.database, row, json!(grant)).await.map_err(HttpError::internal)?;
     Ok(Flash::done(Some(page.l10n.tr_with("token-is", [("token", token.into())]))))

@@ -7,6 +7,7 @@ use domain::ids::StoreId;
 use domain::money::Money;
 use messages::v1::business::{Directory, StoreRecord, TillDevices, TillRecord};
 use messages::v1::view::TillMode;
+use runtime::clock::MINUTE_MS;
 use sea_orm::DbErr;
 use web::components::icon;
 use web::page::Page;
@@ -16,7 +17,6 @@ use web::texts::{Localizer, NOTHING};
 use super::ports::{MachineContact, MachineStatus, TillTrade};
 use super::{STORE, StoresState, TILL, store_address, till_address, till_title};
 
-const MINUTE_MS: i64 = 60_000;
 /// An older sale is shown by its time.
 const RECENT_MINUTES: i64 = 60;
 

@@ -5,12 +5,13 @@ use messages::v1::document::CashKind;
 use tui::input::ScreenEffect;
 
 use super::{
-    Confirmation, CountDialog, DialogFieldKind, FormDialog, FormKind, InfoDialog, Notice, Overlay, Screen, ScreenPage,
+    CashierOverlay, Confirmation, CountDialog, DialogFieldKind, FormDialog, FormKind, InfoDialog, Notice, Screen,
+    ScreenPage,
 };
 use crate::texts::ScreenTexts;
 use crate::texts::causes::{cause_receipts, cause_sentence};
 
-impl Overlay {
+impl CashierOverlay {
     /// Returns the causes that are on the screen.
     pub(super) fn causes(&self) -> &[DrawerCause] {
         match &self.page {

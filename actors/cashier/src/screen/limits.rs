@@ -12,7 +12,7 @@ use messages::v1::view::TillView;
 use tui::input::ScreenEffect;
 
 use super::typing::PendingLookup;
-use super::{Confirmation, DialogFieldKind, Overlay, Screen, ScreenPage};
+use super::{CashierOverlay, Confirmation, DialogFieldKind, Screen, ScreenPage};
 
 /// A number that is probably a mistake.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,7 +30,7 @@ fn unusual_quantity(limits: EntryLimits, quantity: Quantity, unit: Unit) -> Opti
     (quantity > max).then_some(UnusualNumber::Quantity(quantity, unit))
 }
 
-impl Overlay {
+impl CashierOverlay {
     fn ask_or_send(&mut self, unusual: Option<UnusualNumber>, command: TillCommand) -> Option<ScreenEffect> {
         let Some(number) = unusual else { return Some(ScreenEffect::Send(command)) };
         let behind = Box::new(take(&mut self.page));

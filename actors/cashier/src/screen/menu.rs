@@ -11,7 +11,7 @@ use tui::key::{KeyCode, KeyEvent};
 use tui::navigation::by_digit;
 
 use super::count::is_recount;
-use super::{Confirmation, CountDialog, FormDialog, FormKind, Overlay, Screen, ScreenPage};
+use super::{CashierOverlay, Confirmation, CountDialog, FormDialog, FormKind, Screen, ScreenPage};
 use crate::actions::{self, ActionScope, CashierAction};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -138,7 +138,7 @@ pub fn rows(menu: CashierMenu, view: &TillView) -> Vec<MenuRow> {
     rows.iter().filter(is_offered).copied().collect()
 }
 
-impl Overlay {
+impl CashierOverlay {
     pub(super) fn open_menu(&mut self) -> Option<ScreenEffect> {
         self.turn_to(ScreenPage::Menu { menu: CashierMenu::Cashier, at: 0 })
     }

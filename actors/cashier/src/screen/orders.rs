@@ -6,7 +6,7 @@ use messages::v1::till::{Printout, TillCommand, TillReply};
 use tui::input::ScreenEffect;
 
 use super::{
-    Confirmation, FormDialog, FormKind, InfoDialog, ListChoices, ListDialog, Notice, Overlay, Screen, ScreenPage,
+    CashierOverlay, Confirmation, FormDialog, FormKind, InfoDialog, ListChoices, ListDialog, Notice, Screen, ScreenPage,
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,7 +52,7 @@ impl OrderChoice {
     }
 }
 
-impl Overlay {
+impl CashierOverlay {
     pub(super) fn show_order_result(&mut self, command: &CustomerOrderCommand, reply: TillReply) {
         let order = reply.order.map(|order| ScreenPage::List(ListDialog::of(ListChoices::Order(order))));
         let matches = reply.orders.map(|orders| ScreenPage::List(ListDialog::of(ListChoices::Orders(orders))));

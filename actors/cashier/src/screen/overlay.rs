@@ -31,13 +31,13 @@ pub struct UnreadError {
 }
 
 #[derive(Clone, Debug, Default)]
-pub struct Overlay {
+pub struct CashierOverlay {
     pub(crate) page: ScreenPage,
     pub(crate) notice: Option<Notice>,
     refusals: VecDeque<UnreadError>,
 }
 
-impl Overlay {
+impl CashierOverlay {
     /// Returns the newest unread refusal.
     pub fn refusal(&self) -> Option<&UnreadError> {
         self.refusals.back()

@@ -9,7 +9,7 @@ use tui::key::{KeyCode, KeyEvent};
 use tui::key_names;
 use tui::navigation::moved;
 
-use super::{Overlay, Screen, ScreenPage};
+use super::{CashierOverlay, Screen, ScreenPage};
 use crate::actions;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -65,7 +65,7 @@ impl ReturnDialog {
     }
 }
 
-impl Overlay {
+impl CashierOverlay {
     /// Enter alone takes all that is left of the line.
     fn take_back_line(&mut self) -> Option<ScreenEffect> {
         let ScreenPage::Back(dialog) = &mut self.page else { return None };

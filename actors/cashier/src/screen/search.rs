@@ -11,7 +11,7 @@ use tui::input::{CommandFailure, ScreenEffect};
 use tui::key::{KeyCode, KeyEvent};
 use tui::navigation::{by_digit, moved};
 
-use super::{Overlay, Screen, ScreenPage};
+use super::{CashierOverlay, Screen, ScreenPage};
 
 /// The shortest search text: one letter matches half the catalogue.
 const SEARCH_CHARS_MIN: usize = 2;
@@ -42,7 +42,7 @@ impl SearchDialog {
     }
 }
 
-impl Overlay {
+impl CashierOverlay {
     /// Results for an outdated search text are ignored.
     pub(super) fn found(&mut self, text: &str, items: Vec<Item>) {
         if let ScreenPage::Search(search) = &mut self.page

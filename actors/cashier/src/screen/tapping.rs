@@ -12,7 +12,7 @@ use tui::tap::{KeyboardLayer, ReceiptDelivery, ScreenTap, SeenTap};
 
 use super::scene::SceneCounter;
 use super::typing::TypingState;
-use super::{CashierMenu, FormDialog, Overlay, Screen, ScreenPage, ScreenStage};
+use super::{CashierMenu, CashierOverlay, FormDialog, Screen, ScreenPage, ScreenStage};
 use crate::actions::{self, ActionScope, CashierAction};
 use crate::shop::CommandWord;
 
@@ -36,7 +36,7 @@ pub(crate) struct TouchState {
     pub(super) scenes: SceneCounter,
 }
 
-impl Overlay {
+impl CashierOverlay {
     fn take_back(&mut self, line: u32, quantity: Quantity) {
         let ScreenPage::Back(dialog) = &mut self.page else { return };
         if let Some(at) = dialog.lines.iter().position(|row| row.line == line).filter(|_| dialog.refund.is_none()) {

@@ -10,6 +10,7 @@ use std::fmt::Write as _;
 
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbBackend, DbErr, Value};
 
+use crate::RawSql;
 use crate::writes::Writes;
 use arrays::BoundRows;
 use columns::ColumnarRows;
@@ -17,6 +18,7 @@ pub use row_buffer::RowBuffer;
 
 /// SQLite's limit on bound values per statement (PostgreSQL allows 65,535).
 pub const VARIABLES_MAX: usize = 32_766;
+const STATEMENT_ROWS_MAX: usize = 500;
 
 /// Describes an insert or upsert. A row's values come in the order `key`, `new`, `add`, `replace`. Table and column
 /// names are constants in the source, never outside input.
@@ -112,6 +114,20 @@ pub fn places(sql: &mut String, backend: DbBackend, rows: usize, width: usize) {
         }
         sql.push(')');
     }
+}
+
+/// Makes statements for SQLite that run later: `head`, the rows as a VALUES list, and `tail`.
+pub fn statements<const N: usize>(head: &str, rows: Vec<[Value; N]>, tail: &str) -> Vec<RawSql> {
+    let mut statements = Vec::new();
+    let mut rows = rows.into_iter();
+    while rows.len() > 0 {
+        let count = rows.len().min(STATEMENT_ROWS_MAX).min(VARIABLES_MAX / N);
+        let mut text = format!("{head} ");
+        places(&mut text, DbBackend::Sqlite, count, N);
+        statements
+            .push(crate::sql(format!("{text} {tail}"), Vec::from_iter(rows.by_ref().take(count)).into_flattened()));
+    }
+    statements
 }
 
 /// Write rows, given as a flat list of values in column order.

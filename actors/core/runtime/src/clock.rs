@@ -29,6 +29,10 @@ pub use self::guard::{CLOCK_FILE, ClockDisagrees, ClockGuard, describe_differenc
 use self::trust::ClockTrust;
 pub use self::trust::EndedLeap;
 
+pub const MINUTE_MS: i64 = 60_000;
+pub const HOUR_MS: i64 = 60 * MINUTE_MS;
+pub const DAY_MS: i64 = 24 * HOUR_MS;
+
 /// The clock of a node: the machine's, or one that is set by hand and never runs back. Cheap to clone.
 #[derive(Clone, Default)]
 pub struct Clock {

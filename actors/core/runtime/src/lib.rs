@@ -37,6 +37,7 @@ pub mod panics;
 pub mod periodic_task;
 pub mod reference;
 pub mod rehearsal;
+pub mod roster;
 pub mod shutdown;
 mod slot;
 pub mod spec;

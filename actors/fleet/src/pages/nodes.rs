@@ -5,6 +5,7 @@ use askama::Template;
 use domain::search::fold;
 use domain::word::word_of;
 use messages::v1::business::Directory;
+use runtime::clock::HOUR_MS;
 use serde::Deserialize;
 use web::address::with_query;
 use web::forms::lenient::Lenient;
@@ -24,7 +25,6 @@ use crate::wording::fault_text;
 use crate::{Fleet, TEXTS, now_ms};
 
 const FILTERS: [&str; 5] = ["all", "in_trouble", "silent", "silent_for_an_hour", "to_update"];
-const HOUR_MS: i64 = 3_600_000;
 
 #[derive(Default, Deserialize)]
 pub(super) struct NodeListQuery {

@@ -6,13 +6,14 @@
 
 use std::ops::Range;
 
+use runtime::clock::{HOUR_MS, MINUTE_MS};
 use serde::{Deserialize, Serialize};
 
 use super::SeatPool;
 use super::share::{SeatUsage, StoreShare};
 use crate::documents::{Allotment, SeatRelease, seats_of};
 use crate::reason::LicenceReason;
-use crate::time::{HOUR_MS, MINUTE_MS, SKEW_MS};
+use crate::time::SKEW_MS;
 
 /// Time for every store that is online to check in.
 pub const RECOUNT_MS: i64 = 2 * MINUTE_MS;

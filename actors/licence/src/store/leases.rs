@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use domain::ids::{StoreId, TillId};
 use messages::v1::licence::Product;
+use runtime::clock::DAY_MS;
 use serde::{Deserialize, Serialize};
 
 use crate::check_in::{CheckIn, CheckInGrant, LicensedMachine, MACHINES_MAX};
@@ -14,7 +15,7 @@ use crate::heartbeat::{Heartbeat, HeartbeatReason, HeartbeatReply, LEASE_MS, Ver
 use crate::keys::SecretKey;
 use crate::reason::LicenceReason;
 use crate::signed::Signed;
-use crate::time::{DAY_MS, LicenceTime};
+use crate::time::LicenceTime;
 
 /// A machine that is silent for this long leaves the list.
 const FORGET_AFTER_MS: i64 = 90 * DAY_MS;

@@ -1,5 +1,6 @@
 //! What a till last heard from its store, and what follows from it. Pure: `clock_ms` is a reading of the till's clock.
 
+use runtime::clock::DAY_MS;
 use serde::{Deserialize, Serialize};
 
 use crate::documents::{Licence, SeatLease};
@@ -7,7 +8,7 @@ use crate::fingerprint::Computer;
 use crate::grace::{self, GraceStage, LicenceFault};
 use crate::heartbeat::{HeartbeatReply, LEASE_MS, VerifiedGrant};
 use crate::reason::LicenceReason;
-use crate::time::{DAY_MS, LicenceTime, start_ms};
+use crate::time::{LicenceTime, start_ms};
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct TillSeat {

@@ -14,9 +14,9 @@ use licence::reason::LicenceReason;
 use licence::signed::Signed;
 use licence::store::leases::Leases;
 use licence::till::seat::TillSeat;
-use licence::time::{DAY_MS, MINUTE_MS};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
+use runtime::clock::{DAY_MS, MINUTE_MS};
 
 const START_MS: i64 = 1_800_000_000_000;
 

@@ -6,8 +6,9 @@ use licence::keys::SecretKey;
 use licence::pool::{PoolError, RECOUNT_MS};
 use licence::reason::LicenceReason;
 use licence::signed::Signed;
-use licence::time::{DAY_MS, HOUR_MS, MINUTE_MS, SKEW_MS};
+use licence::time::SKEW_MS;
 use proptest::prelude::*;
+use runtime::clock::{DAY_MS, HOUR_MS, MINUTE_MS};
 
 use crate::chain::{SeatModel, cases, terms};
 

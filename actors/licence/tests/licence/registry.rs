@@ -7,8 +7,7 @@ use db::scratch;
 use futures_util::future::join_all;
 use licence::documents::RETAIL;
 use licence::registry::Registry;
-use licence::time::DAY_MS;
-use runtime::clock::Clock;
+use runtime::clock::{Clock, DAY_MS};
 
 use crate::chain::{START_MS, Store, signed, terms};
 

@@ -2,8 +2,8 @@
 
 use licence::pool::RECOUNT_MS;
 use licence::reason::LicenceReason;
-use licence::time::DAY_MS;
 use proptest::prelude::*;
+use runtime::clock::DAY_MS;
 
 use crate::chain::{SeatModel, cases, terms};
 

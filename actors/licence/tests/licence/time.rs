@@ -3,8 +3,9 @@
 use licence::documents::{AfterGrace, Licence};
 use licence::grace::{GraceStage, LicenceFault, fault};
 use licence::reason::LicenceReason;
-use licence::time::{DAY_MS, LicenceTime, MINUTE_MS};
+use licence::time::LicenceTime;
 use proptest::prelude::*;
+use runtime::clock::{DAY_MS, MINUTE_MS};
 
 use crate::chain::{START_MS, SeatModel, cases, terms};
 

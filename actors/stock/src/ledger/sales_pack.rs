@@ -6,10 +6,11 @@
 use chrono::NaiveDate;
 use domain::money::Money;
 use domain::quantity::Quantity;
+use runtime::clock::DAY_MS;
 use sea_orm::DbErr;
 use serde::{Deserialize, Serialize};
 
-use crate::rows::{DAY_MS, unreadable};
+use crate::rows::unreadable;
 use crate::rules::{ExpiryLots, MovementEffect, MovementKey, MovementType, StockMovement, StockValue};
 
 /// A sale usually takes 18 bytes.

@@ -61,7 +61,9 @@ pub(super) struct ViewQuery {
     pub(super) store: String,
     pub(super) method: String,
     /// It asks for the table as a file.
-    format: String,
+    pub(super) format: String,
+    /// A long list goes on after this key.
+    pub(super) after: String,
     /// It names what the form before has done.
     done: String,
 }

@@ -6,7 +6,9 @@ use askama::Template;
 use db::filter::SqlFilter;
 use domain::item::Item;
 use domain::stock::document::StockDocument;
-use web::forms::{FieldKind, Form, choice, text};
+use serde::Deserialize;
+use web::forms::lenient;
+use web::forms::{FieldKind, Form, choice};
 use web::page_layout::{ROWS_SHOWN, Section};
 use web::texts::Localizer;
 
@@ -18,6 +20,12 @@ use crate::catalogue::{self, IndexedItem};
 use crate::{StockError, rows, setup};
 
 pub(super) const VIEW: &str = "sheet";
+
+#[derive(Deserialize)]
+struct SheetFilter {
+    group: String,
+    supplier: String,
+}
 
 #[derive(Template)]
 #[template(path = "count_sheet.html")]
@@ -41,10 +49,9 @@ impl CountSheetTemplate<'_> {
 
 /// Returns more than [`ROWS_SHOWN`] items if there is a further page.
 async fn uncounted(context: &StockContext, count: &StockDocument) -> Result<Vec<IndexedItem>, StockError> {
-    let group = text(&context.view.pairs, "group");
-    let supplier = text(&context.view.pairs, "supplier");
+    let SheetFilter { group, supplier } = &lenient::read(&context.view.pairs);
     let mut filter = SqlFilter::default();
-    filter.and("i.code > ?", text(&context.view.pairs, "after"));
+    filter.and("i.code > ?", context.view.after.as_str());
     if !group.is_empty() {
         filter.and("i.item_group = ?", group);
     }

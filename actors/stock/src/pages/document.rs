@@ -7,6 +7,7 @@ use domain::word::word_of;
 use serde::Deserialize;
 use web::address::with_query;
 use web::components::dotted;
+use web::forms::lenient;
 use web::forms::lenient::{Lenient, parsed};
 use web::forms::{Form, button};
 use web::http_error::HttpError;
@@ -31,6 +32,11 @@ use crate::{StockError, catalogue, debts, documents, suppliers};
 
 /// At most this many lines are printed. A longer document must be downloaded.
 const PRINTED_MAX: usize = 3_000;
+
+#[derive(Deserialize)]
+struct PaperQuery {
+    view: String,
+}
 
 #[derive(Deserialize)]
 pub(super) struct StockDocumentQuery {
@@ -107,7 +113,7 @@ pub(super) async fn draw(
         let sections = matrix::sections(context, &document, refused).await?;
         return context.render(title(context, &document).await?, DOCUMENTS, sections);
     }
-    if web::forms::text(&context.view.pairs, "format") == order_paper::FORMAT {
+    if context.view.format == order_paper::FORMAT {
         if !context.sees_costs() {
             return Err(HttpError::right_missing(&context.principal, ViewStock).into());
         }
@@ -310,7 +316,7 @@ async fn facts(
     let address = directory.stores.get(document.store.as_str()).map(|store| store.address.clone());
 
     // The paper that goes to the supplier does not speak of a rest.
-    let is_paper = !web::forms::text(&context.view.pairs, "view").is_empty();
+    let is_paper = !lenient::read::<PaperQuery>(&context.view.pairs).view.is_empty();
     let rest = order_rest(context, document).await?.filter(|_| !is_paper);
 
     let amount = |amount: Option<Money>| {

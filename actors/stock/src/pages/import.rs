@@ -4,14 +4,13 @@
 
 use actix_web::web::{Path, Query};
 use domain::stock::document::{StockDocument, StockDocumentKind};
-use imports::page::{ImportPageParts, ImportStepForm};
+use imports::page::{ImportPageParts, ImportStepForm, UploadQuery};
 use imports::rest::ImportStepPath;
 use imports::{FilePhase, FlowError, ImportFlow, ImportReport, ImportWords};
 use serde::Deserialize;
 use web::address::with_query;
 use web::body::{BufferedBody, FormBody};
 use web::forms::lenient::{self, Lenient, parsed};
-use web::forms::text;
 use web::http_error::HttpError;
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
@@ -193,7 +192,7 @@ pub(super) async fn upload_recipes(
     let context = &StockContext::new(page.erase_right(), RECIPES_FILE, view);
     let options = imports::FileOptions { preview: true, ..imports::FileOptions::default() };
     let flow = context.stock().recipe_import(&context.principal.name);
-    let begun = flow.begin(text(&context.view.pairs, "name"), file.bytes, options).await;
+    let begun = flow.begin(&lenient::read::<UploadQuery>(&context.view.pairs).name, file.bytes, options).await;
     begun.map_err(|error| StockPageError::from(refusal(context, error)))?;
     Ok(redirect(RECIPES))
 }

@@ -7,8 +7,10 @@ use domain::item::Item;
 use domain::item::variant::compare_values;
 use domain::quantity::Quantity;
 use domain::stock::document::{StockDocument, StockDocumentKind};
+use serde::Deserialize;
+use web::forms::lenient;
 use web::forms::picker::PRODUCT_OPTIONS;
-use web::forms::{FieldKind, Form, text};
+use web::forms::{FieldKind, Form};
 use web::page_layout::Section;
 use web::report::ReportBuilder;
 use web::rights::ViewCatalogue;
@@ -23,6 +25,11 @@ use crate::{StockError, balances, rows};
 
 pub(super) const VIEW: &str = "matrix";
 const PRODUCTS_OFFERED_MAX: usize = 50;
+
+#[derive(Deserialize)]
+struct MatrixQuery {
+    product: String,
+}
 
 /// The lines of other kinds come from another document, or need more than a quantity.
 pub(super) fn suits(kind: StockDocumentKind) -> bool {
@@ -130,7 +137,7 @@ pub(super) async fn sections(
     draft: &StockDocument,
     refused: Option<&StockDraftForm>,
 ) -> Result<Vec<Section>, StockError> {
-    let typed = text(&context.view.pairs, "product");
+    let MatrixQuery { product: typed } = &lenient::read(&context.view.pairs);
     let products = products_named(context, typed).await?;
     let is_unknown = products.is_empty() && !typed.is_empty();
     let note = context.tr(if is_unknown { "matrix-unknown" } else { "matrix-note" });

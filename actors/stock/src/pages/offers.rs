@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use domain::money::Price;
 use web::address::with_query;
-use web::forms::{FieldKind, Form, button, text};
+use web::forms::{FieldKind, Form, button};
 use web::page_layout::{ROWS_SHOWN, Section};
 use web::report::{ReportBuilder, ReportTable};
 
@@ -56,7 +56,7 @@ fn form(context: &StockContext, known: &BTreeMap<String, Supplier>) -> Form {
 }
 
 pub(super) async fn of_supplier(context: &StockContext, supplier: &str) -> Result<Section, StockError> {
-    let found = offers::of_supplier(context.db(), supplier, text(&context.view.pairs, "after"), ROWS_SHOWN).await?;
+    let found = offers::of_supplier(context.db(), supplier, &context.view.after, ROWS_SHOWN).await?;
     let names = NamesByCode::of(context.db(), found.iter().map(|offer| offer.terms.item.as_str()).collect()).await?;
     let columns = ReportBuilder::new(&found).text("item", |offer| offer.terms.item.clone());
     let table = with_terms(context, columns.text("name", |offer| names.get(&offer.terms.item)));

@@ -8,12 +8,13 @@ use db::Executor;
 use db::bulk::{self, UpsertSpec};
 use db::lookup::KeyedSelect;
 use messages::v1::receipt::Receipt;
+use runtime::clock::DAY_MS;
 use sea_orm::{DbErr, FromQueryResult};
 use trade::receipts::{LateReceipts, NumberRun, ReceiptMoment};
 
 use super::NextReceipts;
 use crate::StockTransaction;
-use crate::rows::{DAY_MS, values};
+use crate::rows::values;
 
 /// A till's clock may be this far ahead of the head office's.
 pub(crate) const AHEAD_MAX_MS: i64 = 15 * 60_000;

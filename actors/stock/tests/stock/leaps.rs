@@ -75,7 +75,8 @@ fn a_margin_follows_a_sale_to_a_day_after_its_arrival() {
         let transaction = books.database.begin().await.unwrap();
         stock::move_sales(&transaction, vec![&sale], sale.business_day, chosen).await.unwrap();
         transaction.commit().await.unwrap();
-        let select = "SELECT day FROM stock_movement WHERE quantity < 0";
+        let select = "SELECT day FROM stock_day WHERE revenue <> 0 \
+                      UNION ALL SELECT sales_day FROM stock_balance WHERE day_revenue <> 0";
         assert_eq!(books.rows::<(NaiveDate,)>(select).await, [(chosen,)]);
     });
 }

@@ -24,7 +24,6 @@ use crate::programme::reporting_day;
 use crate::seats::{SeatRef, SeatState};
 use crate::setup::{Show, VenueSetup};
 use crate::ticket::{Ticket, TicketIssue};
-use crate::writer::inserts;
 use sessions::SessionWrites;
 
 const TIME_FORMAT: &str = "%Y-%m-%d %H:%M:%S";
@@ -190,7 +189,7 @@ impl ReportLog {
     }
 
     fn flush_sales(&mut self) {
-        self.ordered.extend(inserts(INSERT_SALES, std::mem::take(&mut self.sales)));
+        self.ordered.extend(db::bulk::statements(INSERT_SALES, std::mem::take(&mut self.sales), ""));
     }
 
     /// `who` is empty if time has run out.
@@ -213,8 +212,8 @@ impl ReportLog {
         self.flush_sales();
         let mut statements = std::mem::take(&mut self.ordered);
         statements.extend(self.sessions.take());
-        statements.extend(inserts("INSERT INTO history", std::mem::take(&mut self.history)));
-        statements.extend(inserts("INSERT INTO incident", std::mem::take(&mut self.incidents)));
+        statements.extend(db::bulk::statements("INSERT INTO history", std::mem::take(&mut self.history), ""));
+        statements.extend(db::bulk::statements("INSERT INTO incident", std::mem::take(&mut self.incidents), ""));
         statements
     }
 }

@@ -6,6 +6,7 @@ use domain::money::Money;
 use messages::v1::business::Directory;
 use pdf::{PaperFact, PaperSize, PaperTicket, TicketPaper};
 use program::mail::{MailedFile, OutgoingMail};
+use runtime::clock::MINUTE_MS;
 use web::qr::QrGrid;
 use web::texts::{Language, Localizer};
 
@@ -14,8 +15,6 @@ use super::purchase::{Purchase, PurchaseLetter, PurchaseRefund, PurchasedTicket,
 use super::settings::ShopSettings;
 use crate::ticket::Ticket;
 use crate::wording::weekday;
-
-const MINUTE_MS: i64 = 60_000;
 
 /// The venue revokes a ticket before its refund is paid.
 pub(crate) fn admitting_code(purchase: &Purchase, index: usize) -> Option<&str> {

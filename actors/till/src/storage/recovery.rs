@@ -22,6 +22,7 @@ use link::recovery::{RecoveryError, RestoreDocuments};
 use messages::v1::document::{AuditKind, AuditNoted, Document, ShiftOpened};
 use messages::v1::receipt as v1;
 use messages::v1::till::TillError;
+use runtime::clock::DAY_MS;
 use sea_orm::{DatabaseTransaction, DbErr, SqlErr};
 use tokio::sync::watch;
 use tokio::time::Instant;
@@ -36,7 +37,7 @@ const CHECKED_DOCUMENTS_MAX: u32 = 20_000;
 /// How long a starting till waits for the store to confirm its state: a little longer than the link waits.
 const COMPARISON_TIMEOUT: Duration = Duration::from_secs(4);
 /// No document is dated so long before an earlier one, because a clock that is further behind counts as lost.
-const CLOCK_BEHIND_MAX_MS: i64 = 30 * 86_400_000;
+const CLOCK_BEHIND_MAX_MS: i64 = 30 * DAY_MS;
 
 /// What the fiscal device recorded after the last restored document.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

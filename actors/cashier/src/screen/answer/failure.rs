@@ -8,9 +8,9 @@ use messages::v1::view::{TillMode, TillView};
 use runtime::reference::SendError;
 use tui::input::CommandFailure;
 
-use crate::screen::{DialogFieldKind, FormDialog, FormKind, Overlay, Screen, ScreenPage, UnreadError};
+use crate::screen::{CashierOverlay, DialogFieldKind, FormDialog, FormKind, Screen, ScreenPage, UnreadError};
 
-impl Overlay {
+impl CashierOverlay {
     /// The fiscal code on the customer's receipt is enough for a return. It is filled in if it was already entered.
     fn offer_return_by_fiscal_code(&mut self, view: &TillView, search_text: &str) {
         let is_fiscal_code = search_text.contains("fn=");

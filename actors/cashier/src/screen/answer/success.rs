@@ -5,7 +5,7 @@ use messages::v1::view::TillView;
 use tui::tap::ReceiptDelivery;
 
 use crate::screen::{
-    Confirmation, FormDialog, FormKind, InfoDialog, ListChoices, ListDialog, ListPurpose, Notice, Overlay,
+    CashierOverlay, Confirmation, FormDialog, FormKind, InfoDialog, ListChoices, ListDialog, ListPurpose, Notice,
     ReturnDialog, Screen, ScreenPage,
 };
 
@@ -183,7 +183,7 @@ impl Screen {
     }
 }
 
-impl Overlay {
+impl CashierOverlay {
     fn show_terminal_notice(&mut self, notice: TerminalNotice) {
         match notice {
             TerminalNotice::PartApproved(amount) => self.notice = Some(Notice::Amount("done-part-approved", amount)),

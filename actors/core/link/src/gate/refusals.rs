@@ -11,6 +11,7 @@ use db::database::Database;
 use db::{QueryExt, SelectExt};
 use domain::text::shortened_line;
 use migrations::link::link_refusal::{self, Column};
+use runtime::clock::MINUTE_MS;
 use sea_orm::sea_query::{Expr, ExprTrait, OnConflict};
 use sea_orm::{ActiveValue::Set, ColumnTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 
@@ -21,7 +22,6 @@ const OTHERS: &str = "others";
 const ROWS_MAX: u64 = 20_000;
 const NAME_CHARS_MAX: usize = 64;
 const SENTENCE_CHARS_MAX: usize = 300;
-const MINUTE_MS: i64 = 60_000;
 const FLUSH_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Why a connection was refused.

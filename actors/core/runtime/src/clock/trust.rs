@@ -5,8 +5,8 @@
 use messages::v1::receipt::ClockNote;
 use serde::{Deserialize, Serialize};
 
-const MINUTE_MS: i64 = 60_000;
-const DAY_MS: i64 = 24 * 60 * MINUTE_MS;
+use super::{DAY_MS, MINUTE_MS};
+
 /// A smaller step is a correction, such as of summer time that was set by hand.
 pub(super) const STEP_MAX_MS: i64 = 90 * MINUTE_MS;
 /// A machine may be switched off for a long weekend without anybody being asked.
@@ -217,9 +217,9 @@ impl ClockTrust {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::clock::HOUR_MS;
 
     const NOON: i64 = 1_800_000_000_000;
-    const HOUR_MS: i64 = 60 * MINUTE_MS;
     const A_MINUTE: Interval = Interval::Ran { passed_ms: MINUTE_MS };
 
     fn started_at(machine_ms: i64) -> ClockTrust {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use chrono::{NaiveDate, NaiveDateTime};
 use db::RawSql;
-use sea_orm::{DbBackend, Value};
+use sea_orm::Value;
 
 use super::ReportLog;
 use crate::VenueTime;
@@ -18,7 +18,6 @@ use crate::wording::minute_text;
 const INSERT: &str = "INSERT INTO ticket_session
     (id, business_day, starts, title, hall, hall_id, capacity, state, show_id, distributor, share) ";
 const COLUMNS: usize = 11;
-const ROWS_AT_ONCE_MAX: usize = 500;
 
 /// A session keeps the terms of a show that was deleted, and its own share while it stays on its day.
 const OR_UPDATE: &str = " ON CONFLICT (id) DO UPDATE SET is_changed = TRUE,
@@ -72,12 +71,6 @@ impl SessionRow<'_> {
     }
 }
 
-fn insert(rows: &[[Value; COLUMNS]], on_conflict: &str) -> RawSql {
-    let mut text = INSERT.to_owned();
-    db::bulk::places(&mut text, DbBackend::Sqlite, rows.len(), COLUMNS);
-    db::sql(text + on_conflict, rows.concat())
-}
-
 #[derive(Debug, Default)]
 pub(super) struct SessionWrites {
     statements: Vec<RawSql>,
@@ -90,7 +83,7 @@ pub(super) struct SessionWrites {
 impl SessionWrites {
     fn flush_rows(&mut self) {
         let rows = std::mem::take(&mut self.rows);
-        self.statements.extend(rows.chunks(ROWS_AT_ONCE_MAX).map(|rows| insert(rows, OR_UPDATE)));
+        self.statements.extend(db::bulk::statements(INSERT, rows, OR_UPDATE));
     }
 
     fn push(&mut self, statement: RawSql) {
@@ -112,7 +105,8 @@ impl SessionWrites {
             state: "planned",
             show,
         };
-        self.push(insert(&[row.values()], " ON CONFLICT (id) DO NOTHING"));
+        self.flush_rows();
+        self.statements.extend(db::bulk::statements(INSERT, vec![row.values()], "ON CONFLICT (id) DO NOTHING"));
     }
 
     pub(super) fn forget(&mut self, id: SessionId) {
