@@ -322,5 +322,7 @@ fn a_replaced_key_restores_only_a_backup_that_is_chosen_by_its_time() {
         assert!(shop.command(&old).unwrap_err().message.contains("a new recovery key has replaced this one"));
         shop.command(&[&old[..], &["--until", "2999-01-01T00:00"]].concat()).unwrap();
         shop.command(&["restore", place]).unwrap();
+        shop.start(None);
+        shows(&shop.owner().await, "/backups", "Test a restore").await;
     });
 }

@@ -97,7 +97,7 @@ pub(crate) async fn add(
             settle(db, &action, outcome).await?;
         }
     }
-    Ok(())
+    trail::continue_after_last(db).await
 }
 
 /// A new loss needs a new review.

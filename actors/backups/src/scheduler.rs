@@ -7,6 +7,7 @@ use std::time::Duration;
 use anyhow::Context;
 use db::node_settings;
 use link::requests::Question;
+use program::recovery::RESTORED_FILE;
 use runtime::clock::MINUTE_MS;
 use runtime::concerns::Concern;
 use runtime::periodic_task::PeriodicTask;
@@ -21,7 +22,7 @@ use crate::repository::{BackupPlace, KnownPieces, RecoveryKey, Repository, Repos
 use crate::schedule::{BackupSchedule, DEFAULT_FOLDER, StoredBackup};
 use crate::setup::{self, BackupSetup};
 use crate::unpacked::UnpackedBackup;
-use crate::{copying, disk, now_ms};
+use crate::{copying, disk, losses, now_ms};
 
 pub(crate) const SETTING: &str = "backup";
 /// A machine that has just started has other work, and an owner may still be setting it up.
@@ -54,7 +55,6 @@ pub(crate) enum RehearsalOutcome {
 struct SchedulerWork {
     last_attempt_ms: i64,
     known: KnownPieces,
-    has_listed: bool,
 }
 
 /// Clones share their state.
@@ -86,7 +86,11 @@ impl BackupScheduler {
     /// It serves [`BackupMachine::back_up_before_stop`].
     pub(crate) fn last_chore(self) -> ChildSpec<PeriodicTask> {
         PeriodicTask::spec("backups/stop", Duration::ZERO, CHECK_INTERVAL, async move || {
-            let Ok(_done) = self.machine.listen_for_stop().await else { return Ok(()) };
+            let (listed, stopping) = tokio::join!(self.list_after_restore(), self.machine.listen_for_stop());
+            if let Err(error) = listed {
+                tracing::warn!(%error, "the backups could not be listed at the start");
+            }
+            let Ok(_done) = stopping else { return Ok(()) };
             let mut work = self.work.lock().await;
             let schedule = self.schedule().await?;
             let target = self.target(&schedule).await?;
@@ -174,12 +178,6 @@ impl BackupScheduler {
             self.server.concerns.set(Concern::BackupFailed, Some(format!("{error:#}")));
             work.last_attempt_ms = 0;
             return Ok(());
-        }
-        // A restored database does not know the backup that it came from, or later ones.
-        if !std::mem::replace(&mut work.has_listed, true)
-            && let Err(error) = self.list_again(&target).await
-        {
-            tracing::warn!(%error, "the backups cannot be listed");
         }
         let is_due = match self.server.concerns.current().contains_key(&Concern::BackupFailed) {
             true => (now_ms() - work.last_attempt_ms).abs() >= RETRY_AFTER_MS.min(interval_ms),
@@ -272,10 +270,23 @@ impl BackupScheduler {
         Ok(repository.forget(&outdated, &snapshots).await?)
     }
 
-    async fn list_again(&self, target: &BackupTarget) -> anyhow::Result<()> {
+    /// A restored database does not know the backup that it came from, or later ones.
+    async fn list_after_restore(&self) -> anyhow::Result<()> {
+        let reader = &self.server.database.reader;
+        let newest_ms = setup::stored(reader).await?.first().map_or(0, |newest| newest.at_ms);
+        // The notice is removed once the database has the restore.
+        let has_notice = self.machine.main_folder().join(RESTORED_FILE).exists();
+        if !has_notice && losses::last_restore(reader).await?.is_none_or(|restore| restore.at_ms < newest_ms) {
+            return Ok(());
+        }
+
+        let _turn = self.take_turn().await?;
+        let schedule = self.schedule().await?;
+        let target = self.target(&schedule).await?;
+        self.check_disk(&schedule, &target).await?;
         let repository = match target {
-            BackupTarget::Chosen(place) => self.repository(place).await?,
-            BackupTarget::Local(folder) => self.repository(&BackupPlace::Folder(folder.clone())).await?,
+            BackupTarget::Chosen(place) => self.repository(&place).await?,
+            BackupTarget::Local(folder) => self.repository(&BackupPlace::Folder(folder)).await?,
             BackupTarget::Plain(_) => return Ok(()),
         };
         self.note_stored(&repository, &repository.snapshots().await?).await

@@ -145,7 +145,7 @@ pub(crate) fn take_part(context: &NodeContext, stock: &Stock) {
         }
         // The clock may have been put right only after the last step.
         if let Some(leap) = ClockGuard::recent_leap()
-            && count_waiting_steps(reader, REDO).await? == 1
+            && count_waiting_steps(reader, REDO).await? == i64::from(is_step)
         {
             outcome_of(Box::pin(stock.redate_after(leap)).await)?;
         }

@@ -3,6 +3,10 @@
 //! Copies of it outlive a restore. An action that a copy has and the restored database lacks is done again if it says
 //! how, and is otherwise listed for people to enter again.
 
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
 use data_encoding::BASE64;
 use domain::text::shortened_line;
 use migrations::shared::trail_action;
@@ -10,7 +14,7 @@ use sea_orm::{DbErr, EntityTrait, QueryTrait, Set};
 use serde::{Deserialize, Serialize};
 use serde_json::value::{RawValue, to_raw_value};
 use serde_json::{Map, Value};
-use uuid::Uuid;
+use uuid::{ContextV7, Timestamp, Uuid};
 
 use crate::{Executor, QueryExt, SelectExt, keep_existing};
 
@@ -120,7 +124,7 @@ impl TrailAction {
     /// Texts are cut to 2,000 characters.
     pub fn new(area: &str, verb: &str, subject: &str) -> TrailAction {
         TrailAction {
-            id: Uuid::now_v7().simple().to_string(),
+            id: next_id(),
             at_ms: chrono::Utc::now().timestamp_millis(),
             area: area.to_owned(),
             verb: shortened_line(verb, TEXT_CHARS_MAX),
@@ -190,6 +194,25 @@ impl TrailAction {
     pub fn redone_by(self, redo: Redo) -> TrailAction {
         TrailAction { redo: Some(redo), ..self }
     }
+}
+
+/// Actions are redone in the order of their ids, so those of a clock that was set back must not go back with it.
+static ID_FLOOR_MS: AtomicU64 = AtomicU64::new(0);
+
+fn next_id() -> String {
+    static CONTEXT: Mutex<ContextV7> = Mutex::new(ContextV7::new());
+    let now_ms = u64::try_from(chrono::Utc::now().timestamp_millis()).unwrap_or(0);
+    let at = Duration::from_millis(now_ms.max(ID_FLOOR_MS.load(Ordering::Relaxed)));
+    let context = CONTEXT.lock().unwrap_or_else(PoisonError::into_inner);
+    Uuid::new_v7(Timestamp::from_unix(&*context, at.as_secs(), at.subsec_nanos())).simple().to_string()
+}
+
+/// Makes this process's later actions sort after all that the trail has. Call it at the start, and after adding lost ones.
+pub async fn continue_after_last(db: &dyn Executor) -> Result<(), DbErr> {
+    let last: Option<String> = crate::sql("SELECT MAX(id) FROM trail_action", []).fetch_value(db).await?;
+    let last_ms = last.and_then(|id| u64::from_str_radix(id.get(..12)?, 16).ok());
+    ID_FLOOR_MS.fetch_max(last_ms.map_or(0, |last_ms| last_ms + 1), Ordering::Relaxed);
+    Ok(())
 }
 
 /// Call it in the transaction of the action itself, or after that has been committed. Returns false if the trail has
