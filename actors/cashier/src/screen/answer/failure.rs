@@ -69,7 +69,8 @@ impl Screen {
     fn clear_refused_fields(&mut self, command: &TillCommand, failure: &CommandFailure) {
         let about_pin = matches!(failure, CommandFailure::Till(error) if error.code().contains("pin"));
         if matches!(command, TillCommand::SignOn { .. } | TillCommand::OpenShift { .. }) {
-            self.sign_on.clear_from(DialogFieldKind::Pin);
+            let is_unknown = failure_code(failure) == "unknown_operator" && !self.scripted;
+            self.sign_on.clear_from(if is_unknown { DialogFieldKind::Operator } else { DialogFieldKind::Pin });
         }
         if let ScreenPage::Form(form) = &mut self.overlay.page {
             form.is_replaceable = form.fields[form.at].kind == DialogFieldKind::Code;
