@@ -54,7 +54,6 @@ impl RecoveryRunner {
     async fn begin(&self) -> anyhow::Result<()> {
         let pruned_to = self.trail.head().await?.pruned_to;
         let database = &self.trail.database;
-        db::trail::continue_after_last(&database.reader).await?;
         if self.notice_file.exists() {
             self.record_restore(pruned_to).await?;
         }

@@ -15,14 +15,20 @@ const READ_ONLY: SessionSetting = SessionSetting { name: "default_transaction_re
 pub async fn open_for_node(location: &Location, folder: &Path) -> anyhow::Result<Database> {
     refuse_emptied(location, folder)?;
     let database = Database::open::<ServerMigrator>(location).await;
-    database.with_context(|| format!("the database {location} cannot be opened"))
+    go_on_with_trail(database).await.with_context(|| format!("the database {location} cannot be opened"))
 }
 
 /// Opens or creates the database. One of an earlier version is an error, because its node may still be running.
 pub async fn open_for_command(location: &Location, folder: &Path) -> anyhow::Result<Database> {
     refuse_emptied(location, folder)?;
     let database = Database::open_without_upgrade::<ServerMigrator>(location).await;
-    database.with_context(|| format!("the database {location} cannot be opened"))
+    go_on_with_trail(database).await.with_context(|| format!("the database {location} cannot be opened"))
+}
+
+async fn go_on_with_trail(opened: Result<Database, impl Into<anyhow::Error>>) -> anyhow::Result<Database> {
+    let database = opened.map_err(Into::into)?;
+    db::trail::continue_after_last(&database.reader).await?;
+    Ok(database)
 }
 
 /// Opens a database that exists, and never changes it.

@@ -250,7 +250,7 @@ impl Root {
             }
         };
         if !self.open_wallet(wallet) {
-            if !self.meta.recovering {
+            if !self.meta.recovering && !self.peers[&store].row.waits() {
                 return self.post_to_suspense(store, document, transfer, wallet, now);
             }
             // A customer who was entered after the backup comes back only once every store has reported.
