@@ -130,8 +130,9 @@ async fn sign_on_and_shift() {
     fingers.press_with("7<Enter>1<Enter>", refused("wrong_pin", "the PIN is wrong")).await;
     let again = TillCommand::SignOn { operator: OperatorNumber("7".into()), pin: "1234".into() };
     assert_eq!(fingers.press("1234<Enter>").await, std::slice::from_ref(&again), "only the PIN is typed again");
-    fingers.press_with("8<Enter>1234<Enter>", refused("unknown_operator", "there is no such operator")).await;
-    assert_eq!(fingers.press("7<Enter>1234<Enter>").await, [again], "a wrong number is typed again too");
+    let mut fingers = Fingers::on(TillView { mode: TillMode::SignedOff, operator: None, ..empty() });
+    fingers.press_with("<Down>1234<Enter>", refused("unknown_operator", "there is no such operator")).await;
+    assert_eq!(fingers.press("7<Enter>1234<Enter>").await, [again], "a missing number is asked for");
 }
 
 #[tokio::test]
