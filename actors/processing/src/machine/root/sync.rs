@@ -250,7 +250,8 @@ impl Root {
             }
         };
         if !self.open_wallet(wallet) {
-            if !self.meta.recovering && !self.peers[&store].row.waits() {
+            let may_come_back = document.recovered || self.meta.recovering || self.peers[&store].row.waits();
+            if !may_come_back {
                 return self.post_to_suspense(store, document, transfer, wallet, now);
             }
             // A customer who was entered after the backup comes back only once every store has reported.
