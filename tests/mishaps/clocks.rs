@@ -291,12 +291,14 @@ fn a_restore_brings_back_on_its_right_day_what_was_entered_in_a_wrong_year() {
         let mut shop = ShopComputer::set_up("store").await;
         shop.command(&["backup", "copy"]).unwrap();
         shop.start(Some("+365d"));
+        shows(&shop.owner().await, "/api/v1/alarms", "clock_doubted").await;
         count_milk(&shop.owner().await, "10").await;
         let balance = issue_gift_card(&shop.owner().await, "").await;
         shop.start(None);
         shop.sell(1).await;
         shows(&shop.owner().await, STOCK, "\"9\"").await;
         offer_gift_card(&mut shop, &balance).await;
+        shop.terminal().closed(2).await;
         let next_month = (Utc::now() + chrono::TimeDelta::days(30)).format("%Y-%m-%dT%H:%M:%SZ");
         let statement = format!("{}&as_of={next_month}", balance.replace("balance", "statement"));
         shows(&shop.owner().await, &statement, "\"balance\":\"49.00\"").await;
