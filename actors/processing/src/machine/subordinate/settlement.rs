@@ -135,11 +135,14 @@ impl Subordinate {
     fn owner_of(&mut self, entry: &AccountOperation, stamp: &OriginStamp, now: InputTime) -> u64 {
         // A receipt is delivered again until it is settled, so an impossible owner must not stop the store.
         let named = Some(entry.owner).filter(|named| (1..1 << OWNER_BITS).contains(named));
+        if let Some(customer) = self.owner_of_number(&entry.number) {
+            return named.unwrap_or(customer.owner);
+        }
+
         let number: String = entry.number.chars().take(NUMBER_BYTES_MAX).collect();
         let owner = provisional(&number);
-        let known = self.owner_of_number(&entry.number).map(|customer| customer.owner);
         // After a restore, a card may be used here before the receipt that has sold it comes back.
-        if let Some(other) = named.filter(|named| *named != owner || known.is_some()).or(known) {
+        if let Some(other) = named.filter(|named| *named != owner) {
             return other;
         }
 
