@@ -215,7 +215,7 @@ impl Repository {
     pub(crate) async fn take_over_from(&self, key_ids: &[String]) -> anyhow::Result<()> {
         for key_id in key_ids {
             let replaced = self.storage.beside(&format!("{FOLDER_PREFIX}{key_id}"));
-            if replaced.get(README).await?.is_some() && !is_replaced(&replaced).await? {
+            if replaced.get(README).await?.is_some_and(|text| text != REPLACED_TEXT.as_bytes()) {
                 replaced.put(README, REPLACED_TEXT.into()).await?;
             }
         }

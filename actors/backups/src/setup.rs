@@ -68,9 +68,16 @@ pub(crate) fn register(context: &NodeContext) {
 }
 
 /// A thief has the key of a stolen computer. Later backups begin anew, and the earlier ones keep the old key.
-pub(crate) async fn replace_key(server: &RunningServer, old: &RecoveryKey, who: &str, at_ms: i64) -> Result<(), DbErr> {
+pub(crate) async fn replace_key(
+    server: &RunningServer,
+    old: Option<&RecoveryKey>,
+    who: &str,
+    at_ms: i64,
+) -> Result<(), DbErr> {
     let mut setup = BackupSetup { is_key_kept: false, ..BackupSetup::read(server).await? };
-    setup.replaced_keys.insert(0, old.id());
+    if let Some(old) = old {
+        setup.replaced_keys.insert(0, old.id());
+    }
     setup.replaced_keys.truncate(REPLACED_KEYS_MAX);
     let key = RecoveryKey::generate();
     let sealed = server.secrets.sealed(KEY_SETTING, &json!({ "key": key.reveal() }));

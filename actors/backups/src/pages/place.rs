@@ -213,8 +213,9 @@ pub(super) async fn submit_key(page: BackupsPage) -> HttpResult {
 }
 
 pub(super) async fn replace_key(page: BackupsPage) -> HttpResult {
-    let old = scheduler_of(&page)?.recovery_key().await.map_err(HttpError::internal)?;
-    setup::replace_key(&page.server, &old, &page.principal.name, page.clock.now_ms())
+    // A key that can no longer be read must be replaceable too.
+    let old = scheduler_of(&page)?.recovery_key().await.ok();
+    setup::replace_key(&page.server, old.as_ref(), &page.principal.name, page.clock.now_ms())
         .await
         .map_err(HttpError::internal)?;
     Ok(redirect(KEY))
