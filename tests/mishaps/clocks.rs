@@ -48,6 +48,11 @@ pub(super) async fn offer_gift_card(shop: &mut ShopComputer, balance: &str) {
     till.key_in(&format!("{}\r", between(balance, "customers/", "/"))).await;
 }
 
+async fn confirm_time(owner: &Visitor) {
+    let page = shows(owner, "/clock", "name=\"at_ms\"").await;
+    owner.submit("/clock", &[("at_ms", between(&page, "name=\"at_ms\" value=\"", "\""))]).await;
+}
+
 fn days_from_today(receipt: &Value) -> i64 {
     let text = receipt.to_string();
     let day: chrono::NaiveDate = between(&text, "\"business_day\":\"", "\"").parse().unwrap();
@@ -85,6 +90,10 @@ fn a_wrong_year_and_a_lost_clock_write_nothing_off_and_selling_goes_on() {
             (&runs[0]["cause"], &runs[0]["proposal"]["last"], &runs[1]),
             (&json!("wrong_clock"), &json!(1), &Value::Null)
         );
+        let typo =
+            [("do", "move"), ("store", "S0001"), ("till", "1"), ("first", "1"), ("last", "1"), ("day", "2017-01-04")];
+        let asked = owner.post("/misdated-receipts", &typo).await.unwrap_err();
+        assert!(asked.contains("Check the year") && asked.contains("is_meant"), "{asked}");
         owner.submit("/misdated-receipts", &[("do", "all")]).await;
         let by_day = owner.json("/api/v1/reports/sales?by=day").await;
         assert_eq!((&by_day[0]["receipts"], &by_day[1]), (&json!(2), &Value::Null));
@@ -127,13 +136,65 @@ fn after_a_month_away_one_confirmation_lets_cards_expire_and_a_token_says_why_it
         );
         assert_eq!(owner.json(&balance).await["balance"], "50.00");
 
-        let page = owner.page("/clock").await;
-        owner.submit("/clock", &[("at_ms", between(&page, "name=\"at_ms\" value=\"", "\""))]).await;
+        confirm_time(&owner).await;
         shows(&owner, &balance, "\"balance\":\"0.00\"").await;
         offer_gift_card(&mut shop, &balance).await;
         shop.terminal().shows("this gift card has expired").await;
         let is_quiet = async || (!owner.page("/api/v1/alarms").await.contains("clock")).then_some(());
         until("the end of the alarm", is_quiet).await;
+    });
+}
+
+#[test]
+#[ignore = "needs faketime"]
+fn cards_that_a_confirmed_wrong_year_has_written_off_come_back_with_the_right_one() {
+    in_system(async {
+        let mut shop = ShopComputer::set_up("store").await;
+        let balance = issue_gift_card(&shop.owner().await, "20").await;
+        for (error, left) in [(Some("+365d"), "0.00"), (None, "50.00")] {
+            shop.start(error);
+            let owner = shop.owner().await;
+            confirm_time(&owner).await;
+            shows(&owner, &balance, &format!("\"balance\":\"{left}\"")).await;
+        }
+        shop.start(None);
+        offer_gift_card(&mut shop, &balance).await;
+        shows(&shop.owner().await, &balance, "\"balance\":\"49.00\"").await;
+    });
+}
+
+#[test]
+#[ignore = "needs faketime"]
+fn a_server_in_doubt_names_the_computer_that_shows_another_time() {
+    in_system(async {
+        let folder = tempfile::tempdir().unwrap();
+        let mut office = ChainComputer::office(folder.path(), None).await;
+        let _server = office.add_below().await;
+        office.ahead_s = Some(20 * 86_400);
+        office.start().await;
+        let page = shows(&office.owner().await, "/clock", "Other computers").await;
+        assert!(page.contains("This time is right"), "{page}");
+    });
+}
+
+#[test]
+#[ignore = "needs faketime"]
+fn a_statement_keeps_the_days_of_what_a_restore_has_posted_again() {
+    in_system(async {
+        let mut shop = ShopComputer::set_up("store").await;
+        shop.command(&["backup", "copy"]).unwrap();
+        let balance = issue_gift_card(&shop.owner().await, "").await;
+        offer_gift_card(&mut shop, &balance).await;
+        shows(&shop.owner().await, &balance, "\"balance\":\"49.00\"").await;
+        let made_by = (Utc::now() + TimeDelta::minutes(1)).to_rfc3339_opts(chrono::SecondsFormat::Secs, true);
+        shop.stop();
+
+        shop.command(&["restore", "copy"]).unwrap();
+        shop.start(Some("+3d"));
+        let owner = shop.owner().await;
+        shows(&owner, &balance, "\"balance\":\"49.00\"").await;
+        let statement = owner.json(&format!("{}&as_of={made_by}", balance.replace("balance?", "statement?"))).await;
+        assert_eq!(statement["balance"], "49.00", "{statement}");
     });
 }
 

@@ -87,6 +87,13 @@ impl DayCorrection {
         self.range().into_iter().chain([self.day.into()]).collect()
     }
 
+    /// The day of the receipt before the first one, or else of that one itself.
+    pub async fn nearest_day(&self, db: &dyn Executor) -> Result<Option<NaiveDate>, DbErr> {
+        let select = "SELECT business_day FROM receipt WHERE store = $1 AND till = $2 AND sequence BETWEEN $3 - 1 AND $4 \
+                      ORDER BY sequence LIMIT 1";
+        db::sql(select, self.range()).fetch_value(db).await
+    }
+
     /// Lists the other days that its receipts count for now, the earliest first.
     pub async fn days_left(&self, db: &dyn Executor) -> Result<Vec<NaiveDate>, DbErr> {
         let select =

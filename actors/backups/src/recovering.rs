@@ -180,7 +180,7 @@ impl RecoveryRunner {
         }
         let state = db::trail::redo_state(&self.trail.database.reader, action).await?;
         let Some(state) = state else { return Ok(RedoOutcome::Lost) };
-        handler(state).await
+        handler(state, action.at_ms).await
     }
 
     /// An error is logged when it differs from `last_error`, and returned.

@@ -38,6 +38,16 @@ pub(crate) enum BackupTarget {
     Plain(PlainCopies),
 }
 
+impl BackupTarget {
+    fn encrypted_place(self) -> Option<BackupPlace> {
+        match self {
+            BackupTarget::Chosen(place) => Some(place),
+            BackupTarget::Local(folder) => Some(BackupPlace::Folder(folder)),
+            BackupTarget::Plain(_) => None,
+        }
+    }
+}
+
 /// Tells how the last rehearsal of a restore has ended.
 #[derive(Clone)]
 pub(crate) struct Rehearsal {
@@ -257,7 +267,10 @@ impl BackupScheduler {
         // If the disk is full, keeping fewer backups must make room.
         let rotated = self.rotate(&repository, &schedule).await;
         tracing::info!(place = place.address(), bytes = made?.written_bytes, "a backup was made");
-        repository.take_over_from(&BackupSetup::read(&self.server).await?.replaced_keys).await?;
+        // The backup is whole without the marks, and the next one tries them again.
+        if let Err(error) = repository.take_over_from(&BackupSetup::read(&self.server).await?.replaced_keys).await {
+            tracing::warn!(%error, "the backups of a replaced key could not be marked");
+        }
         rotated
     }
 
@@ -284,11 +297,8 @@ impl BackupScheduler {
         let schedule = self.schedule().await?;
         let target = self.target(&schedule).await?;
         self.check_disk(&schedule, &target).await?;
-        let repository = match target {
-            BackupTarget::Chosen(place) => self.repository(&place).await?,
-            BackupTarget::Local(folder) => self.repository(&BackupPlace::Folder(folder)).await?,
-            BackupTarget::Plain(_) => return Ok(()),
-        };
+        let Some(place) = target.encrypted_place() else { return Ok(()) };
+        let repository = self.repository(&place).await?;
         self.note_stored(&repository, &repository.snapshots().await?).await
     }
 
@@ -331,10 +341,8 @@ impl BackupScheduler {
         let target = self.target(&schedule).await?;
         self.check_disk(&schedule, &target).await?;
         let newest = self.stored(&target).await?.into_iter().next().context("there is no backup yet")?;
-        let place = match target {
-            BackupTarget::Chosen(place) => place,
-            BackupTarget::Local(folder) => BackupPlace::Folder(folder),
-            BackupTarget::Plain(_) => return Ok(crate::manifest::verify(&newest.folder).await?.at_ms),
+        let Some(place) = target.encrypted_place() else {
+            return Ok(crate::manifest::verify(&newest.folder).await?.at_ms);
         };
         Ok(UnpackedBackup::fetch_from(&self.repository(&place).await?, i64::MAX, &self.machine.data).await?.at_ms())
     }

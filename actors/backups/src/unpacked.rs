@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use anyhow::Context;
 use chrono::NaiveDateTime;
 use clap::Args;
-use runtime::clock::Clock;
+use runtime::clock::{Clock, MINUTE_MS};
 
 use crate::machine::SETTINGS_FOLDER;
 use crate::manifest::{LABEL_FILE, LIST_FILE};
@@ -83,9 +83,21 @@ fn parse_time(text: &str) -> Result<NaiveDateTime, chrono::ParseError> {
     NaiveDateTime::parse_from_str(&text.replace(' ', "T"), TIME_FORMAT)
 }
 
-/// Lists when the backups in a place were made, by this machine's clock, the last one first. After an error it is empty.
-pub async fn backup_times(place: &BackupPlace, key: RecoveryKey) -> Vec<NaiveDateTime> {
-    let snapshots = async { Repository::new(place, key)?.snapshots().await }.await.unwrap_or_default();
+/// Lists the backups that somebody may choose after `error`, the last one first, on this machine's clock. `until_ms` is
+/// the time that was asked for.
+pub async fn backup_times(
+    place: &BackupPlace,
+    key: RecoveryKey,
+    error: &RepositoryError,
+    until_ms: i64,
+) -> Vec<NaiveDateTime> {
+    let mut snapshots = async { Repository::new(place, key)?.snapshots().await }.await.unwrap_or_default();
+    if matches!(error, RepositoryError::Damaged(_)) {
+        // A backup is chosen by its minute, so the damaged one's minute would lead to it again.
+        let damaged = snapshots.iter().find(|snapshot| snapshot.at_ms <= until_ms);
+        let minute_ms = damaged.map_or(until_ms, |damaged| damaged.at_ms - damaged.at_ms.rem_euclid(MINUTE_MS));
+        snapshots.retain(|snapshot| snapshot.at_ms < minute_ms);
+    }
     let clock = Clock::system();
     snapshots.iter().take(TIMES_LISTED_MAX).map(|snapshot| clock.local(snapshot.at_ms).naive_local()).collect()
 }
@@ -131,10 +143,11 @@ impl EncryptedBackupArgs {
             Some(typed) => typed.parse()?,
             None => key_folder.and_then(setup::key_in).context("this backup is encrypted: give its --recovery-key")?,
         };
-        let until_ms = self.until.map(end_of_minute_ms).or(NamedBackup::of(from.to_owned()).at_ms);
-        match UnpackedBackup::fetch(&place, key.clone(), until_ms.unwrap_or(i64::MAX), scratch).await {
+        let until_ms = self.until.map(end_of_minute_ms).or(NamedBackup::of(from.to_owned()).at_ms).unwrap_or(i64::MAX);
+        match UnpackedBackup::fetch(&place, key.clone(), until_ms, scratch).await {
             Err(error @ (RepositoryError::TooEarly | RepositoryError::ReplacedKey | RepositoryError::Damaged(_))) => {
-                let times = backup_times(&place, key).await;
+                let times = backup_times(&place, key, &error, until_ms).await;
+                anyhow::ensure!(!times.is_empty(), "{error}. This place has no earlier backup");
                 let times = Vec::from_iter(times.iter().map(|time| time.format(TIME_FORMAT).to_string()));
                 anyhow::bail!("{error}. With --until you can choose among: {}", times.join(", "))
             }

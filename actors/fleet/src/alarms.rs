@@ -10,6 +10,7 @@ use db::{Executor, QueryExt, RawSql, SelectExt};
 use futures_util::future::BoxFuture;
 use messages::v1::business::Directory;
 use migrations::fleet::{alarm, alarm_limit, alarm_silence};
+use runtime::clock::LEAP_NOTICE_MS;
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{
     ColumnTrait, DbErr, EntityTrait, FromQueryResult, IntoActiveModel, QueryFilter, QueryOrder, Set, UpdateMany,
@@ -113,7 +114,7 @@ impl PendingFaults {
         for alarm in alarms {
             let node = nodes.binary_search_by(|node| node.name.cmp(&alarm.node)).ok().map(|at| &nodes[at]);
             let is_pending = self.by_node_and_kind.contains_key(&(alarm.node.clone(), alarm.kind));
-            if !is_pending && !node.is_some_and(is_state_unknown) {
+            if !is_pending && !node.is_some_and(|node| is_state_unknown(node) || will_repeat(node, alarm, now_ms)) {
                 steps.push(AlarmStep::Clear(alarm.clone()));
             } else if !alarm.is_announced && alarm.silenced_until_ms.is_none() {
                 steps.push(AlarmStep::Announce(alarm.clone()));
@@ -135,6 +136,12 @@ fn progress_of(fault: &NodeFault) -> String {
 /// Such a node keeps its alarms (FL-4). One that is away and has no fault at all is switched off or retired.
 fn is_state_unknown(node: &NodeNow) -> bool {
     node.contact == NodeContact::Unknown || (node.contact == NodeContact::Offline && !node.troubles.is_empty())
+}
+
+/// A till that is switched off for the night tells of the same leap in the morning, and nobody needs to hear that again.
+fn will_repeat(node: &NodeNow, alarm: &Alarm, now_ms: i64) -> bool {
+    let is_recent = now_ms - alarm.since_ms < LEAP_NOTICE_MS;
+    alarm.kind == FaultKind::ClockLeapt && node.contact == NodeContact::Offline && is_recent
 }
 
 pub(crate) async fn limits(db: &dyn Executor) -> Result<AlarmDelays, DbErr> {

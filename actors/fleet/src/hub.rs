@@ -112,6 +112,8 @@ impl Fleet {
             let report = Arc::make_mut(&mut latest.report);
             report.clock_ahead_minutes = blamed;
             report.clock_differs_minutes = differs;
+            // The node above would take a report from before a leap for an old one.
+            latest.at_ms = now_ms();
         }
 
         let is_own_in_doubt = ClockGuard::is_in_doubt()?;

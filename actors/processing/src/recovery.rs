@@ -122,15 +122,20 @@ pub fn take_part(context: &NodeContext, root: &LedgerHandle<Root>) {
 
     let handle = root.clone();
     let database = context.database.clone();
-    context.restore_steps.redo(DESK, async move |body: Vec<u8>| {
+    context.restore_steps.redo_dated(DESK, async move |body: Vec<u8>, at_ms| {
         if handle.ask(Vec::new(), |root, _| root.is_recovering()).await? {
             return Ok(RedoOutcome::NotYet);
         }
-        redo(&handle, &database, from_body(&body)?).await
+        redo(&handle, &database, from_body(&body)?, at_ms).await
     });
 }
 
-async fn redo(handle: &LedgerHandle<Root>, database: &Database, change: DeskChange) -> anyhow::Result<RedoOutcome> {
+async fn redo(
+    handle: &LedgerHandle<Root>,
+    database: &Database,
+    change: DeskChange,
+    at_ms: i64,
+) -> anyhow::Result<RedoOutcome> {
     Ok(match change {
         DeskChange::Edited(later) => handle.ask(Vec::new(), move |root, _| root.edit_again(&later)).await?,
         DeskChange::Erased { owner } => {
@@ -144,7 +149,7 @@ async fn redo(handle: &LedgerHandle<Root>, database: &Database, change: DeskChan
             let is_done = handle.ask(ids, move |root, now| {
                 let mut all_issued = true;
                 for card in &cards {
-                    all_issued &= root.issue_again(&card.customer, card.load.as_ref(), now);
+                    all_issued &= root.issue_again(&card.customer, card.load.as_ref(), at_ms, now);
                 }
                 all_issued
             });
@@ -155,10 +160,12 @@ async fn redo(handle: &LedgerHandle<Root>, database: &Database, change: DeskChan
             if let DeskAction::Capture { hold, .. } | DeskAction::Void { hold } = request.what {
                 ids.push(hold.line(1));
             }
-            handle.ask(ids, move |root, now| root.ask_again(&request, now)).await?
+            handle.ask(ids, move |root, now| root.ask_again(&request, at_ms, now)).await?
         }
         DeskChange::Judged { operation, by, allow } => {
-            handle.ask(vec![operation.line(1)], move |root, now| root.judge_again(operation, &by, allow, now)).await?
+            handle
+                .ask(vec![operation.line(1)], move |root, now| root.judge_again(operation, &by, allow, at_ms, now))
+                .await?
         }
     })
 }

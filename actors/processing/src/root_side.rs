@@ -6,19 +6,22 @@ use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
 use link::requests::{LinkRequest, RequestError, RequestHandler, RequestRefusal, RequestRouter, Responder};
 use runtime::actor::{Actor, Scope};
-use runtime::clock::Clock;
+use runtime::clock::{Clock, ClockGuard, TrustedTime};
 use runtime::spec::StartError;
 use serde::Serialize;
 use tokio::sync::{Semaphore, watch};
 
 use crate::ledger_writer::{LedgerHandle, LedgerUnavailable};
+use crate::machine::day_of;
 use crate::machine::log::{LogEntry, RootNotice, StoreAction, StoreDocument};
+use crate::machine::root::days::given_back_id;
 use crate::machine::root::{PeerStanding, Root, RootOutput};
 use crate::machine::subordinate::MOVED;
 use crate::machine::wire::{RootReply, RootRequest, RootResponse, StoreMessage, ToRoot};
 use crate::pipe;
 use crate::root_client::{AccountsSyncRpc, LONG_POLL_TIMEOUT, RootConnection};
 use crate::rules::ledger::{OperationId, TransferCode, TransferId};
+use crate::statement::early_write_offs;
 use crate::store::StoreError;
 
 const TICK: Duration = Duration::from_secs(1);
@@ -29,6 +32,7 @@ const MESSAGES_MAX: usize = 16;
 /// How many stores may upload documents at once: about 20 ms of work. The rest queue, so that a customer at a till is
 /// not kept waiting by stores with a long backlog.
 const UPLOADS_MAX: usize = 4;
+const WRITE_OFFS_AT_ONCE: usize = 500;
 
 #[derive(Debug, thiserror::Error)]
 enum RootError {
@@ -104,7 +108,7 @@ fn ids_of(message: &ToRoot) -> Vec<TransferId> {
         StoreMessage::Sync(sync) => {
             let mut ids = ids_of_documents(&sync.ups);
             for entry in &sync.downs {
-                if let Ok(RootNotice::Grant { transfers } | RootNotice::Copy { transfers }) = entry.read() {
+                if let Ok(RootNotice::Grant { transfers } | RootNotice::Copy { transfers, .. }) = entry.read() {
                     ids.extend(transfers.iter().map(|transfer| transfer.id));
                 }
             }
@@ -183,6 +187,16 @@ impl RootTicks {
     }
 }
 
+/// Gives back what was written off after somebody had confirmed a date in the future.
+async fn undo_write_offs(handle: &LedgerHandle<Root>, trusted: TrustedTime) -> Result<(), RootError> {
+    let write_offs = early_write_offs(handle.store()?.as_ref(), day_of(trusted.day())).await?;
+    for part in write_offs.chunks(WRITE_OFFS_AT_ONCE).map(<[_]>::to_vec) {
+        let ids = part.iter().map(given_back_id).collect();
+        handle.ask(ids, move |root, now| part.iter().for_each(|write_off| root.give_back(write_off, now))).await?;
+    }
+    Ok(())
+}
+
 impl Actor for RootTicks {
     type State = RootState;
 
@@ -193,11 +207,16 @@ impl Actor for RootTicks {
         scope.spawn(async move {
             let mut ticks = tokio::time::interval(TICK);
             ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+            let mut mended_leap = None;
             loop {
                 ticks.tick().await;
                 let trusted = clock.trusted();
                 // In steps, so that requests can run in between.
                 while let Ok(true) = handle.ask(Vec::new(), move |root, now| root.tick(now, trusted)).await {}
+                let leap = ClockGuard::recent_leap();
+                if leap.is_some() && leap != mended_leap && undo_write_offs(&handle, trusted).await.is_ok() {
+                    mended_leap = leap;
+                }
                 let snapshot = handle.ask(Vec::new(), |root, _| RootState {
                     epoch: root.epoch(),
                     recovering: root.is_recovering(),

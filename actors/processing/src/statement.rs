@@ -2,23 +2,28 @@
 //!
 //! Reading starts at a block with a known balance and goes backwards. Granting or returning a store's right does not
 //! change the wallet's balance. Blocks carry no wall-clock time: it comes from time marks and from ids that the root
-//! generated, and in between from the node's elapsed time.
+//! generated, and in between from the node's elapsed time. A movement that has reached the book late, from a cut-off
+//! store or after a restore, keeps its place there and shows its own time.
 //!
 //! Must never: block the writer. It reads only committed blocks, and a large book in parts.
 
+use std::collections::BTreeMap;
+
 use chrono::DateTime;
 use messages::codec::from_body;
+use runtime::clock::MINUTE_MS;
 
 use crate::ledger_writer::{LedgerHandle, LedgerUnavailable};
-use crate::machine::book::space;
+use crate::machine::book::{self, space};
 use crate::machine::customer::pending_of;
+use crate::machine::log::{LogEntry, StoreDocument};
 use crate::machine::root::Root;
 use crate::machine::root::views::time_key;
 use crate::machine::{InputTime, day_of};
-use crate::rules::ledger::transfer::{Day, PENDING, POST_PENDING, TransferCode, VOID_PENDING};
-use crate::rules::ledger::{AccountId, AccountKind, Posting, ResultCode, TransferId};
+use crate::rules::ledger::transfer::{Day, PENDING, POST_PENDING, Transfer, TransferCode, VOID_PENDING};
+use crate::rules::ledger::{AccountId, AccountKind, OperationId, Posting, ResultCode, TransferId};
 use crate::store::index::each_posting;
-use crate::store::{Block, BookStore, StoreError};
+use crate::store::{Block, BookStore, StateRow, StoreError};
 
 /// Blocks that are read at once.
 const BLOCKS_AT_ONCE: u64 = 256;
@@ -26,6 +31,8 @@ const BLOCKS_AT_ONCE: u64 = 256;
 const POSTINGS_MAX: u64 = 400_000;
 /// Attempts to read a balance with no concurrent write to the wallet.
 const TRIES: usize = 8;
+/// A smaller delay may be a difference between two clocks.
+const LATE_FROM_MS: i64 = 5 * MINUTE_MS;
 
 #[derive(Debug, thiserror::Error)]
 pub enum StatementError {
@@ -60,22 +67,53 @@ pub struct StatementQuery {
 }
 
 impl StatementQuery {
-    /// Whether a block that was written at `at_ms` is later than `as_of`.
-    fn excludes(&self, block: &Block, at_ms: Option<i64>) -> bool {
+    /// Whether this is later than `as_of`.
+    fn excludes(&self, date: MovementDate) -> bool {
         let Some((as_of_ms, as_of_day)) = self.as_of else { return false };
-        match at_ms {
-            Some(at_ms) => at_ms > as_of_ms,
-            None => block.day > as_of_day,
-        }
+        date.at_ms.map_or(date.day > as_of_day, |at_ms| at_ms > as_of_ms)
     }
+}
+
+#[derive(Clone, Copy)]
+struct MovementDate {
+    at_ms: Option<i64>,
+    day: Day,
+}
+
+impl MovementDate {
+    /// The date of a movement that was posted at `self`, and made at `made_ms` on the business day `made_on`.
+    fn of_origin(self, made_ms: i64, made_on: Option<Day>) -> MovementDate {
+        let made_on = made_on.or_else(|| calendar_day(made_ms)).unwrap_or(self.day);
+        let is_late = self.at_ms.is_some_and(|at_ms| made_ms + LATE_FROM_MS < at_ms) || made_on + 1 < self.day;
+        if !is_late || made_on > self.day {
+            return self;
+        }
+        MovementDate { at_ms: Some(made_ms).filter(|made_ms| fits_day(made_on, *made_ms)), day: made_on }
+    }
+}
+
+/// The own dates of the operations in a block that was written at `posted`.
+fn origins(block: &Block, posted: MovementDate) -> BTreeMap<OperationId, MovementDate> {
+    let origin_of = |row: &StateRow| match row.space {
+        space::UP => {
+            let StoreDocument { operation, stamp, .. } = book::read::<LogEntry>(row).ok()?.read().ok()?;
+            Some((operation, posted.of_origin(stamp.wall_ms, Some(stamp.day))))
+        }
+        space::ORIGIN => {
+            let operation = OperationId(u128::from_be_bytes(row.key.as_slice().try_into().ok()?));
+            Some((operation, posted.of_origin(book::read(row).ok()?, None)))
+        }
+        _ => None,
+    };
+    block.rows.iter().filter_map(origin_of).collect()
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StatementLine {
     pub block: u64,
-    /// When the block was written, in Unix milliseconds; `None` if no time mark is near.
+    /// When it was made, in Unix milliseconds; `None` if only the day is known.
     pub at_ms: Option<i64>,
-    /// The business day of the block.
+    /// Its business day.
     pub day: Day,
     pub id: TransferId,
     pub code: TransferCode,
@@ -153,18 +191,20 @@ pub async fn read(
         let blocks = read_blocks(store, first, cursor.block).await?;
         let times = wall_times(&blocks, &mut clock_offset)?;
         for (block, at_ms) in blocks.iter().zip(times).rev() {
-            let is_later = query.excludes(block, at_ms);
-            if !is_later && balance_then.is_none() {
-                balance_then = Some(cursor.balance);
+            let posted = MovementDate { at_ms, day: block.day };
+            if !query.excludes(posted) && balance_then.is_none() {
+                balance_then = Some(add_late_lines(&mut lines, cursor.balance));
             }
 
             let mut effects = Vec::new();
             each_posting(block, |posting| {
                 effects.extend(PostingEffect::of(&posting, query.wallet).map(|effect| (effect, posting)));
             })?;
+            let origins = if effects.is_empty() { BTreeMap::new() } else { origins(block, posted) };
             for (effect, posting) in effects.iter().rev() {
-                if !is_later && (query.with_rights || effect.changes_wallet()) {
-                    lines.push(effect.line(posting, block, at_ms, cursor.balance));
+                let date = origins.get(&posting.transfer.id.operation()).copied().unwrap_or(posted);
+                if !query.excludes(date) && (query.with_rights || effect.changes_wallet()) {
+                    lines.push(effect.line(posting, block, date, cursor.balance));
                 }
                 cursor.balance -= effect.amount;
                 cursor.turnover -= effect.turnover;
@@ -175,13 +215,51 @@ pub async fn read(
             if cursor.turnover <= 0 {
                 break;
             }
-            if lines.len() >= query.lines_max || scanned >= POSTINGS_MAX {
+            // Late lines get their balances only where the read reaches `as_of`.
+            let can_stop = balance_then.is_some() || lines.is_empty();
+            if can_stop && (lines.len() >= query.lines_max || scanned >= POSTINGS_MAX) {
                 let next = (cursor.block > 0).then_some(cursor);
                 return Ok(Statement { balance: balance_then, lines, next });
             }
         }
     }
-    Ok(Statement { balance: balance_then.or(Some(cursor.balance)), lines, next: None })
+    let balance = balance_then.unwrap_or_else(|| add_late_lines(&mut lines, cursor.balance));
+    Ok(Statement { balance: Some(balance), lines, next: None })
+}
+
+/// `late` were made before `as_of` and posted after it, when the book had `balance`. Returns the balance with them.
+fn add_late_lines(late: &mut [StatementLine], mut balance: i64) -> i64 {
+    for line in late.iter_mut().rev() {
+        balance += line.amount;
+        line.balance = balance;
+    }
+    balance
+}
+
+/// The write-offs of lots that last beyond `today`, which only a confirmed date in the future can have made.
+pub(crate) async fn early_write_offs(store: &dyn BookStore, today: Day) -> Result<Vec<Transfer>, StoreError> {
+    let mut write_offs = Vec::new();
+    let mut last = store.head().await?.number;
+    // It counts the postings of right days, among which the wrong ones are sought.
+    let mut scanned = 0;
+    while last > 0 && scanned < POSTINGS_MAX {
+        let first = last.saturating_sub(BLOCKS_AT_ONCE - 1).max(1);
+        for block in read_blocks(store, first, last).await? {
+            if block.day <= today {
+                scanned += u64::from(block.posting_count.max(1));
+                continue;
+            }
+            each_posting(&block, |Posting { mut transfer, code, .. }| {
+                transfer.slices.retain(|slice| (today..block.day).contains(&slice.expires_on));
+                let is_write_off = code == ResultCode::Created && transfer.code == TransferCode::LotExpire;
+                if is_write_off && !transfer.slices.is_empty() {
+                    write_offs.push(transfer);
+                }
+            })?;
+        }
+        last = first - 1;
+    }
+    Ok(write_offs)
 }
 
 /// When these transfers were posted. Only recent blocks are searched, which is enough for holds.
@@ -219,7 +297,7 @@ fn wall_times(blocks: &[Block], clock_offset: &mut Option<i64>) -> Result<Vec<Op
         // Rights that are granted again after a restore have old ids. The days go back only with a clock that was wrong.
         let (last_day, last_ms) = last_marked;
         let mark = mark_of(block)?
-            .filter(|wall_ms| fits_day(block, *wall_ms) && (*wall_ms >= last_ms || block.day < last_day));
+            .filter(|wall_ms| fits_day(block.day, *wall_ms) && (*wall_ms >= last_ms || block.day < last_day));
         last_marked = mark.map_or(last_marked, |wall_ms| (block.day, wall_ms));
         marks.push(mark.map(|wall_ms| wall_ms - elapsed(block)));
     }
@@ -229,15 +307,19 @@ fn wall_times(blocks: &[Block], clock_offset: &mut Option<i64>) -> Result<Vec<Op
     let mut times = Vec::with_capacity(blocks.len());
     for (block, mark) in blocks.iter().zip(marks) {
         now = mark.or(now);
-        times.push(now.map(|offset| offset + elapsed(block)).filter(|wall_ms| fits_day(block, *wall_ms)));
+        times.push(now.map(|offset| offset + elapsed(block)).filter(|wall_ms| fits_day(block.day, *wall_ms)));
     }
     *clock_offset = first;
     Ok(times)
 }
 
 /// A block's day is the trusted one. Zones and the end of a business day move a time by at most one day from it.
-fn fits_day(block: &Block, wall_ms: i64) -> bool {
-    DateTime::from_timestamp_millis(wall_ms).is_some_and(|at| day_of(at.date_naive()).abs_diff(block.day) <= 1)
+fn fits_day(day: Day, wall_ms: i64) -> bool {
+    calendar_day(wall_ms).is_some_and(|in_utc| in_utc.abs_diff(day) <= 1)
+}
+
+fn calendar_day(wall_ms: i64) -> Option<Day> {
+    DateTime::from_timestamp_millis(wall_ms).map(|at| day_of(at.date_naive()))
 }
 
 fn mark_of(block: &Block) -> Result<Option<i64>, StoreError> {
@@ -306,11 +388,11 @@ impl PostingEffect {
         self.amount != 0 || self.pending != 0 || self.held != 0
     }
 
-    fn line(&self, posting: &Posting, block: &Block, at_ms: Option<i64>, balance: i64) -> StatementLine {
+    fn line(&self, posting: &Posting, block: &Block, date: MovementDate, balance: i64) -> StatementLine {
         StatementLine {
             block: block.number,
-            at_ms,
-            day: block.day,
+            at_ms: date.at_ms,
+            day: date.day,
             id: posting.transfer.id,
             code: posting.transfer.code,
             amount: self.amount,

@@ -342,6 +342,7 @@ pub fn settled_of(receipt: Receipt) -> ReceiptSettlement {
         receipt: receipt.uid,
         operator: receipt.operator,
         business_day: receipt.business_day,
+        at_ms: Some(receipt.at.timestamp_millis()),
         operations: receipt.accounts,
     }
 }

@@ -272,7 +272,7 @@ fn a_receipt_with_an_impossible_owner_is_settled_by_its_card() {
         of: None,
         left: None,
     };
-    store.settle(1, &ReceiptSettlement { receipt, operator, business_day, operations: vec![load] }, NOW);
+    store.settle(1, &ReceiptSettlement { receipt, operator, business_day, at_ms: None, operations: vec![load] }, NOW);
     assert_eq!(store.right(prepaid(1), NOW.moment.day), 1_400);
 }
 
@@ -318,7 +318,7 @@ fn a_card_that_is_spent_before_its_sale_comes_back_gets_its_customer() {
             of: None,
             left: None,
         };
-        ReceiptSettlement { receipt, operator: operator.clone(), business_day, operations: vec![entry] }
+        ReceiptSettlement { receipt, operator: operator.clone(), business_day, at_ms: None, operations: vec![entry] }
     };
     known.settle(1, &settlement(MovementKind::Load, 0), NOW);
     let owner = known.owner_of_number("8801").unwrap().owner;

@@ -68,3 +68,6 @@ misdated-closed = The books are closed up to { $until }, so no receipt can move 
 misdated-inbox = Some receipts count for a wrong day
 misdated-advice = Reports show them on a day on which they were not made. You can move them.
 misdated-clock-in-doubt = The clock had jumped, and nobody has confirmed that time
+misdated-keep = Keep the day
+misdated-far-back = { $day } is long before this till's receipt of { $nearest }. Check the year. If the day is right, tick the box below.
+misdated-is-meant = The day is right, although it is long ago

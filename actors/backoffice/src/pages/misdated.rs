@@ -4,7 +4,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use actix_web::web::Query;
-use chrono::{Datelike, NaiveDate};
+use chrono::{Datelike, NaiveDate, TimeDelta};
 use domain::ids::{StoreId, TillId};
 use futures_util::future::BoxFuture;
 use link::notifier::Notifier;
@@ -41,6 +41,8 @@ const CORRECTIONS_SHOWN: usize = 100;
 /// A larger chain is searched store by store. Without a store, only what a wrong clock has done is found there.
 const STORES_SEARCHED_MAX: usize = 10;
 const FIRST_YEAR: i32 = 2000;
+/// A day that is further before the till's previous receipt has most likely a mistyped year.
+const UNASKED_BACK_MAX: TimeDelta = TimeDelta::days(60);
 
 /// Returns the last day of the closed periods.
 pub type ClosedUntil = Arc<dyn Fn() -> BoxFuture<'static, Result<Option<NaiveDate>, DbErr>> + Send + Sync>;
@@ -84,6 +86,8 @@ struct CorrectionForm {
     first: String,
     last: String,
     day: String,
+    /// The person means a day that is long before the till's other receipts.
+    is_meant: bool,
 }
 
 async fn search<R>(page: &Page<R, MisdatedState>, store: &str) -> Result<Vec<MisdatedRun>, HttpError> {
@@ -193,12 +197,15 @@ fn runs_section<R>(page: &Page<R, MisdatedState>, runs: &[MisdatedRun], store: &
         MisdatingCause::ClockInDoubt => l10n.tr("misdated-clock-in-doubt"),
         MisdatingCause::OtherTime => l10n.tr("misdated-other-time"),
     };
+    let proposed = |run: &MisdatedRun| {
+        if run.proposal.day == run.counts_for { l10n.tr("misdated-keep") } else { l10n.day(run.proposal.day) }
+    };
     let table = TableOf::new(l10n.tr("misdated-found"), runs)
         .text(l10n.tr("column-till"), |run| directory.node_name(&run.proposal.address().to_string()))
         .text(l10n.tr("misdated-numbers"), |run| numbers(&run.proposal))
         .number(l10n.tr("column-total"), |run| l10n.money(run.total))
         .text(l10n.tr("misdated-counts-for"), |run| l10n.day(run.counts_for))
-        .text(l10n.tr("misdated-proposed"), |run| Cell::text(l10n.day(run.proposal.day)).note(cause(run)))
+        .text(l10n.tr("misdated-proposed"), |run| Cell::text(proposed(run)).note(cause(run)))
         .text(l10n.tr("misdated-action"), |run| form_link(page, "misdated-other-day", &run.proposal, run.proposal.day))
         .or(l10n.tr("misdated-none"));
 
@@ -215,13 +222,14 @@ fn form_section<R>(page: &Page<R, MisdatedState>, form: &CorrectionForm) -> Sect
     let allowed = directory.stores.keys().filter(|code| page.principal.stores.has(code.as_str()));
     let stores = Vec::from_iter(allowed.map(|code| choice(code.as_str(), directory.store_name(code.as_str()))));
     let field = |name, label, kind, value: &str| Field::new(name, page.tr(label), kind).with(value);
-    let fields = vec![
+    let mut fields = vec![
         field("store", "column-store", FieldKind::Choice(stores), &form.store),
         field("till", "misdated-till", FieldKind::Whole, &form.till),
         field("first", "misdated-first", FieldKind::Whole, &form.first),
         field("last", "misdated-last", FieldKind::Whole, &form.last),
         field("day", "misdated-day", FieldKind::Day, &form.day),
     ];
+    fields.extend((form.action == "move").then(|| field("is_meant", "misdated-is-meant", FieldKind::Flag, "")));
     let mut section = Section::new(page.tr("misdated-by-hand")).note(page.tr("misdated-by-hand-note"));
     section.forms.push(Form::post("", PATH, vec![button("move", page.tr("misdated-move"))]).fields(fields));
     if form.first.is_empty() { section.folded() } else { section }
@@ -268,7 +276,18 @@ async fn carry_out(page: &Page<CloseDays, MisdatedState>, form: &CorrectionForm)
             day: form.day.parse().ok()?,
         })
     };
-    correct(page, read().ok_or_else(|| HttpError::against_rules(page.tr("misdated-incomplete")))?).await
+    let correction = read().ok_or_else(|| HttpError::against_rules(page.tr("misdated-incomplete")))?;
+    page.principal.require_store(correction.store.as_str())?;
+    let nearest = correction.nearest_day(&page.sums.database.reader).await.map_err(HttpError::internal)?;
+    let today = page.clock.of_store(correction.store.as_str()).today();
+    if let Some(nearest) = nearest.map(|nearest| nearest.min(today))
+        && nearest - correction.day > UNASKED_BACK_MAX
+        && !form.is_meant
+    {
+        let days = [("day", page.l10n.day(correction.day).into()), ("nearest", page.l10n.day(nearest).into())];
+        return Err(HttpError::against_rules(page.l10n.tr_with("misdated-far-back", days)));
+    }
+    correct(page, correction).await
 }
 
 #[derive(Default, Deserialize, JsonSchema)]

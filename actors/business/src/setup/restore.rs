@@ -103,6 +103,9 @@ impl RestoreFailure {
             }
             RestoreFailure::NoBackups => validation_error!("place", "bad-backup-none"),
             RestoreFailure::TooEarly { times } => validation_error!("until", "bad-backup-early", times = list(times)),
+            RestoreFailure::Damaged { file, times } if times.is_empty() => {
+                validation_error!("place", "bad-backup-damaged-all", file = file)
+            }
             RestoreFailure::Damaged { file, times } => {
                 validation_error!("until", "bad-backup-damaged", file = file, times = list(times))
             }

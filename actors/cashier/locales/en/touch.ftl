@@ -253,4 +253,4 @@ touch-refusal-nothing-to-undo = there is nothing to undo; for a card, cancel the
 touch-refusal-payment-parked = first settle the card payment under Parked
 touch-refusal-exchange-open = first finish the exchange, or cancel it under Returns
 tap-revoked = Not admitted: needs a new code
-tap-clock-in-doubt = The date may be wrong: tell the owner
+tap-clock-in-doubt = Check the date

@@ -255,4 +255,4 @@ touch-refusal-nothing-to-undo = отменять нечего; для карты
 touch-refusal-payment-parked = сначала завершите оплату картой в «Отложенных»
 touch-refusal-exchange-open = сначала завершите обмен или отмените его в «Возвратах»
 tap-revoked = Касса не допущена: нужен новый код
-tap-clock-in-doubt = Дата может быть неверной: скажите владельцу
+tap-clock-in-doubt = Проверьте дату

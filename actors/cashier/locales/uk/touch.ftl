@@ -255,4 +255,4 @@ touch-refusal-nothing-to-undo = скасовувати нічого; для ка
 touch-refusal-payment-parked = спершу завершіть оплату карткою у «Відкладених»
 touch-refusal-exchange-open = спершу завершіть обмін або скасуйте його в «Поверненнях»
 tap-revoked = Касу не допущено: потрібен новий код
-tap-clock-in-doubt = Дата може бути хибною: скажіть власникові
+tap-clock-in-doubt = Перевірте дату

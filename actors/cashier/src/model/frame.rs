@@ -279,7 +279,11 @@ pub(super) fn lights(view: &TillView, texts: &ScreenTexts, now: DateTime<FixedOf
         });
     }
     if view.is_clock_in_doubt {
-        lights.push(LightModel { word: texts.tr("light-clock"), works: Some(false), detail: String::new() });
+        lights.push(LightModel {
+            word: texts.tr("light-clock"),
+            works: Some(false),
+            detail: texts.tr("light-clock-in-doubt"),
+        });
     }
     lights
 }

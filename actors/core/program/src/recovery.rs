@@ -80,11 +80,14 @@ impl RedoOutcome {
 
 type RedoFuture = LocalBoxFuture<'static, anyhow::Result<RedoOutcome>>;
 
+/// It gets the state of an action, and its time in Unix milliseconds.
+type RedoStep = dyn Fn(Box<RawValue>, i64) -> RedoFuture;
+
 /// The handlers of one kind of [`trail::Redo`].
 #[derive(Clone, Default)]
 pub struct RedoHandlers {
     pub prepare: Option<Rc<dyn Fn() -> RedoFuture>>,
-    pub redo: Option<Rc<dyn Fn(Box<RawValue>) -> RedoFuture>>,
+    pub redo: Option<Rc<RedoStep>>,
 }
 
 /// Features take these steps after a restore. Each may run more than once, and while the node is already serving.
@@ -108,12 +111,21 @@ impl RestoreSteps {
         kind: &'static str,
         redo: impl AsyncFn(S) -> anyhow::Result<RedoOutcome> + 'static,
     ) {
+        self.redo_dated(kind, async move |state, _at_ms| redo(state).await);
+    }
+
+    /// As [`RestoreSteps::redo`], with the time of each action in Unix milliseconds.
+    pub fn redo_dated<S: DeserializeOwned + 'static>(
+        &self,
+        kind: &'static str,
+        redo: impl AsyncFn(S, i64) -> anyhow::Result<RedoOutcome> + 'static,
+    ) {
         let redo = Rc::new(redo);
-        self.0.borrow_mut().entry(kind).or_default().redo = Some(Rc::new(move |state| {
+        self.0.borrow_mut().entry(kind).or_default().redo = Some(Rc::new(move |state, at_ms| {
             let redo = redo.clone();
             async move {
                 let Ok(state) = serde_json::from_str(state.get()) else { return Ok(RedoOutcome::Lost) };
-                redo(state).await
+                redo(state, at_ms).await
             }
             .boxed_local()
         }));

@@ -27,7 +27,7 @@ use tokio::sync::watch;
 
 pub use self::guard::{CLOCK_FILE, ClockDisagrees, ClockGuard, describe_difference};
 use self::trust::ClockTrust;
-pub use self::trust::EndedLeap;
+pub use self::trust::{EndedLeap, LEAP_NOTICE_MS};
 
 pub const MINUTE_MS: i64 = 60_000;
 pub const HOUR_MS: i64 = 60 * MINUTE_MS;

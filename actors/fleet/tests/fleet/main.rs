@@ -158,6 +158,11 @@ fn an_alarm_waits_for_its_limit_and_does_not_end_while_its_node_is_unknown() {
         waiting.decide(&node(NodeContact::Online, &[]), &raised, &limits, 185_000),
         [AlarmStep::Clear(alarm.clone())]
     );
+
+    let leapt = [Alarm { kind: FaultKind::ClockLeapt, is_announced: true, ..alarm.clone() }];
+    let switched_off = node(NodeContact::Offline, &[]);
+    assert_eq!(waiting.decide(&switched_off, &leapt, &limits, 86_400_000), [], "it would be told again in the morning");
+    assert_eq!(waiting.decide(&switched_off, &leapt, &limits, 4 * 86_400_000), [AlarmStep::Clear(leapt[0].clone())]);
 }
 
 /// The head office of a chain that was started without a password.

@@ -93,6 +93,7 @@ impl Store {
             receipt: ReceiptId(operation),
             operator: OperatorNumber("1".to_owned()),
             business_day: NaiveDate::from_ymd_opt(2024, 10, 4).expect("a day"),
+            at_ms: None,
             operations: vec![what],
         };
         self.machine.settle(1, &settled, NOW);

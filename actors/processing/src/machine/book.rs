@@ -56,6 +56,8 @@ pub mod space {
     pub const VALIDITY: u16 = 22;
     /// By wallet: a late operation whose debt may need an alert.
     pub const LATE_DEBT: u16 = 23;
+    /// By operation: when it was first made at the root, if a restore has posted it again.
+    pub const ORIGIN: u16 = 24;
 }
 
 /// What one commit writes.

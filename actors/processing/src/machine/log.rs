@@ -174,7 +174,12 @@ pub enum RootNotice {
     /// Return the unused rights on this wallet, because they are needed elsewhere.
     Recall { account: AccountId },
     /// Transfers made at the root, which the store keeps as a backup copy.
-    Copy { transfers: Vec<Transfer> },
+    Copy {
+        transfers: Vec<Transfer>,
+        /// They were made at this Unix millisecond.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        at_ms: Option<i64>,
+    },
 }
 
 /// A run of entries of one log.

@@ -8,7 +8,7 @@
 //! not compared since its last restore.
 
 mod budgets;
-mod days;
+pub(crate) mod days;
 pub mod desk;
 mod erasure;
 mod grants;
@@ -165,6 +165,8 @@ pub struct Root {
     // Not persisted.
     /// No late debt has arisen since this elapsed time.
     debts_quiet_ms: u64,
+    /// The last recovery has ended at this elapsed time.
+    recovered_ms: Option<u64>,
     /// Stores for which there is news since the last commit.
     rings: BTreeSet<NodeId>,
     wants: BTreeMap<AccountId, Vec<PendingGrant>>,
@@ -231,7 +233,7 @@ impl LedgerMachine for Root {
             }
             space::STORE => self.stores.extend([read::<(String, NodeId)>(row)?]),
             // Read on demand.
-            space::UP | space::DOWN => {}
+            space::UP | space::DOWN | space::ORIGIN => {}
             other => return Err(damaged(format!("rows of space {other} are not the root's"))),
         }
         Ok(())
@@ -391,6 +393,7 @@ impl Root {
         let has_reported = |peer: &StorePeer| peer.row.retired || (peer.row.synced == epoch && !peer.row.waits());
         if self.meta.recovering && self.peers.values().all(has_reported) {
             self.meta.recovering = false;
+            self.recovered_ms = Some(now.moment.elapsed_ms);
             self.put_meta();
             self.finish_merges(now);
             self.collect_late_debts(now);

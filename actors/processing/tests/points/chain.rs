@@ -151,6 +151,7 @@ impl PointsLedgers {
             receipt: ReceiptId(what.operation),
             operator: OperatorNumber("1".to_owned()),
             business_day: day(),
+            at_ms: None,
             operations: vec![what],
         };
         let root_client = &self.shops[store].root_client;

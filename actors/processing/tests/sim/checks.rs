@@ -285,7 +285,7 @@ impl World {
         for peer in self.root_machine().peers() {
             let range = LogRange { peer: peer.store, from: 0, to: peer.down_next };
             for entry in self.root.entries(space::DOWN, range) {
-                if let Ok(RootNotice::Copy { transfers }) = entry.read::<RootNotice>() {
+                if let Ok(RootNotice::Copy { transfers, .. }) = entry.read::<RootNotice>() {
                     let posted = |id| ledger.known_transfer(id).is_some_and(|known| known.is_posted());
                     let moves = transfers.iter().filter(|transfer| transfer.flags & VOID_PENDING == 0);
                     let mut moves = moves;

@@ -73,7 +73,7 @@ fn document(entry: &LogEntry) -> String {
 fn told(entry: &LogEntry) -> String {
     match entry.read::<RootNotice>() {
         Ok(RootNotice::Grant { transfers }) => transfers.iter().map(movement).collect::<Vec<_>>().join(" and "),
-        Ok(RootNotice::Copy { transfers }) => {
+        Ok(RootNotice::Copy { transfers, .. }) => {
             format!("copy of {}", transfers.iter().map(movement).collect::<Vec<_>>().join(" and "))
         }
         Ok(RootNotice::Customer(customer)) => format!("customer {} version {}", customer.owner, customer.version),

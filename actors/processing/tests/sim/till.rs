@@ -378,6 +378,7 @@ impl World {
             receipt: ReceiptId(operation),
             operator: OperatorNumber("7".to_owned()),
             business_day: self.business_day(till),
+            at_ms: None,
             operations: vec![what],
         });
         self.note(|| {

@@ -257,6 +257,9 @@ pub struct ReceiptSettlement {
     pub receipt: ReceiptId,
     pub operator: OperatorNumber,
     pub business_day: NaiveDate,
+    /// The receipt's own time, in Unix milliseconds. Tills of earlier releases leave it out.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at_ms: Option<i64>,
     pub operations: Vec<AccountOperation>,
 }
 

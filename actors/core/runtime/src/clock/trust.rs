@@ -14,7 +14,7 @@ const STOP_MAX_MS: i64 = 4 * DAY_MS;
 /// A clock that is further behind has lost its battery. The trusted time is then closer to the truth.
 const LOST_FROM_MS: i64 = 30 * DAY_MS;
 /// People are told for so long that the clock has been wrong.
-const NOTICE_MS: i64 = 3 * DAY_MS;
+pub const LEAP_NOTICE_MS: i64 = 3 * DAY_MS;
 const CONFIRMATION_MS: i64 = 8 * DAY_MS;
 
 /// Says what has happened between two readings.
@@ -176,7 +176,7 @@ impl ClockTrust {
 
     /// By how much the clock was wrong, if it has been put right in the last days.
     pub(super) fn recent_error_ms(self) -> Option<i64> {
-        self.last_leap.filter(|leap| self.trusted_ms - leap.ended_ms < NOTICE_MS)?.error_ms
+        self.last_leap.filter(|leap| self.trusted_ms - leap.ended_ms < LEAP_NOTICE_MS)?.error_ms
     }
 
     /// Returns the last leap, if it has ended in the last days.

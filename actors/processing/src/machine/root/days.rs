@@ -4,9 +4,9 @@ use runtime::clock::TrustedTime;
 
 use super::Root;
 use crate::machine::subordinate::movement;
-use crate::machine::{InputTime, day_of, derived};
-use crate::rules::ledger::transfer::{Day, LotSlice, TransferCode};
-use crate::rules::ledger::{AccountId, AccountKind};
+use crate::machine::{InputTime, ROOT, day_of, derived};
+use crate::rules::ledger::transfer::{Day, LotSlice, Transfer, TransferCode};
+use crate::rules::ledger::{AccountId, AccountKind, TransferId};
 
 /// Limits per turn on accounts scanned, lots moved and holds expired. They keep a turn to a few milliseconds.
 const ACCOUNTS_PER_TURN: u32 = 20_000;
@@ -97,6 +97,20 @@ impl Root {
         if self.move_slices(account, breakage, TransferCode::LotExpire, expired, now) { lots } else { 0 }
     }
 
+    /// Puts the lots of a write-off back. A repeat changes nothing.
+    pub(crate) fn give_back(&mut self, write_off: &Transfer, now: InputTime) {
+        let wallet = write_off.debit;
+        let amount = write_off.slices.iter().map(|slice| slice.amount).sum();
+        let id = given_back_id(write_off);
+        let mut transfer = movement(id, TransferCode::Reversal, write_off.credit, wallet, amount, 0);
+        transfer.slices.clone_from(&write_off.slices);
+        if !self.book.is_posted(id) && self.post(transfer, now).is_posted() {
+            self.mark_time(now);
+            self.after_credit(wallet, now);
+            self.send_gift_balance(wallet, ROOT, now);
+        }
+    }
+
     /// Also expire or activate lots that a store returned after the daily pass.
     pub(super) fn expire_now(&mut self, account: AccountId, now: InputTime) {
         if account.has_lots() {
@@ -123,4 +137,8 @@ impl Root {
         transfer.slices = slices;
         self.post(transfer, now).is_posted()
     }
+}
+
+pub(crate) fn given_back_id(write_off: &Transfer) -> TransferId {
+    write_off.id.operation().line(2)
 }

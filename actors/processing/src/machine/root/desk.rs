@@ -323,7 +323,7 @@ impl Root {
         let amount = self.book.ledger.known_transfer(operation.line(1)).map_or(0, |known| known.amount);
         if code == ResultCode::Created {
             let posted = self.book.last_posting().expect("it was just posted").transfer.clone();
-            self.send_backup_copy(&posted);
+            self.send_backup_copy(&posted, now);
             self.apply_terms_at_desk(&posted, now);
             for wallet in [posted.debit, posted.credit] {
                 if wallet.is_wallet() {
@@ -336,7 +336,7 @@ impl Root {
     }
 
     /// Send a backup copy of a transfer made at the root to the customer's home store.
-    pub(super) fn send_backup_copy(&mut self, posted: &Transfer) {
+    pub(super) fn send_backup_copy(&mut self, posted: &Transfer, now: InputTime) {
         if posted.flags & PENDING != 0 {
             return;
         }
@@ -351,7 +351,7 @@ impl Root {
         }
         copy.flags |= IMPORTED;
 
-        let notice = RootNotice::Copy { transfers: vec![copy.clone()] };
+        let notice = RootNotice::Copy { transfers: vec![copy.clone()], at_ms: Some(now.wall_ms) };
         let sent_to = home.and_then(|home| Some((home, self.send_numbered_notice(home, &notice)?)));
         if posted.credit.is_wallet() && posted.debit.is_wallet() {
             self.record_arrival(copy, sent_to);

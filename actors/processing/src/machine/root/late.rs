@@ -17,6 +17,8 @@ const FREE: u8 = 4;
 /// The operation's line for the uncovered part, which becomes a debt.
 const OWED: u8 = 5;
 const DEBT_ALERT_DELAY_MS: u64 = 30_000;
+/// The alerts wait no longer for a store whose tills have not all reported.
+const REPORTS_WAIT_MS: u64 = 60 * 60_000;
 
 /// The last operation that has left a wallet with a debt of which nobody was told yet.
 #[derive(Clone, Copy, Serialize, Deserialize)]
@@ -112,8 +114,11 @@ impl Root {
             self.post(movement(id, TransferCode::LateSpend, debt_of(wallet), transfer.credit, left, reference), now);
             let debt = LateDebt { store, operation };
             self.book.put(space::LATE_DEBT, &wallet.0.to_be_bytes(), &debt);
+            // A steady flow of new debts must not put the alerts off for ever.
+            if self.late_debts.is_empty() || now.moment.elapsed_ms < self.debts_quiet_ms + DEBT_ALERT_DELAY_MS {
+                self.debts_quiet_ms = now.moment.elapsed_ms;
+            }
             self.late_debts.insert(wallet, debt);
-            self.debts_quiet_ms = now.moment.elapsed_ms;
             self.collect_debt(wallet, now);
         }
     }
@@ -128,10 +133,11 @@ impl Root {
 
     /// Raises an alert for each debt that is left. Until then its money may still come back from another till.
     pub(super) fn report_late_debts(&mut self, now: InputTime) {
-        let is_quiet = now.moment.elapsed_ms >= self.debts_quiet_ms + DEBT_ALERT_DELAY_MS;
+        let quiet_ms = now.moment.elapsed_ms.saturating_sub(self.debts_quiet_ms);
+        let awaits_reports = || self.peers.values().any(|peer| !peer.row.retired && peer.row.waits());
         if self.late_debts.is_empty()
-            || !is_quiet
-            || self.peers.values().any(|peer| !peer.row.retired && peer.row.waits())
+            || quiet_ms < DEBT_ALERT_DELAY_MS
+            || (quiet_ms < REPORTS_WAIT_MS && awaits_reports())
         {
             return;
         }
@@ -314,7 +320,7 @@ impl Root {
             return None;
         }
         let posted = self.book.last_posting().expect("it was just posted").transfer.clone();
-        self.send_backup_copy(&posted);
+        self.send_backup_copy(&posted, now);
         Some(own)
     }
 

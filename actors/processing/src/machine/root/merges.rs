@@ -260,7 +260,7 @@ impl Root {
             return None;
         }
         let posted = self.book.last_posting().expect("it was just posted").transfer.clone();
-        self.send_backup_copy(&posted);
+        self.send_backup_copy(&posted, now);
         Some(MovedBalance { from, to, amount, lots })
     }
 
@@ -286,7 +286,7 @@ impl Root {
         let unsent = arrivals.iter_mut().filter(|arrival| !arrival.told.contains_key(&store)).collect::<Vec<_>>();
         let transfers = unsent.iter().map(|arrival| arrival.transfer.clone()).collect::<Vec<_>>();
         if !transfers.is_empty()
-            && let Some(seq) = self.send_numbered_notice(store, &RootNotice::Copy { transfers })
+            && let Some(seq) = self.send_numbered_notice(store, &RootNotice::Copy { transfers, at_ms: None })
         {
             for arrival in unsent {
                 arrival.told.insert(store, seq);

@@ -1,6 +1,7 @@
 //! Does again at a restored root what people and web shops had done there. Stores bring back only what concerns the
 //! customers whom they know.
 
+use crate::machine::book::space;
 use domain::ids::OperatorNumber;
 use program::recovery::RedoOutcome;
 
@@ -12,11 +13,24 @@ use crate::rules::ledger::OperationId;
 
 /// An import may have opened this many customers since the backup.
 const OWNER_JUMP: u64 = 1_000_000;
+/// What people had entered is done again within this time after the stores have reported.
+const REDO_WITHIN_MS: u64 = 10 * 60_000;
 
 impl Root {
     pub(crate) fn skip_owners(&mut self) {
         self.meta.next_owner += OWNER_JUMP;
         self.put_meta();
+    }
+
+    /// Whether a customer who is unknown may still come back.
+    pub(super) fn awaits_redo(&self, now: InputTime) -> bool {
+        self.meta.recovering || self.recovered_ms.is_some_and(|at_ms| now.moment.elapsed_ms < at_ms + REDO_WITHIN_MS)
+    }
+
+    /// Lets statements show an operation that is posted again at the time when it was made.
+    pub(super) fn mark_origin(&mut self, operation: OperationId, at_ms: i64, now: InputTime) {
+        self.mark_time(now);
+        self.book.put(space::ORIGIN, &operation.0.to_be_bytes(), &at_ms);
     }
 
     /// Blocks whatever `later` has blocked. It unblocks nothing, so it need not wait for the stores.
@@ -49,16 +63,23 @@ impl Root {
     }
 
     /// Returns whether the gift card is back. A store may have brought it back already, in a later state.
-    pub(crate) fn issue_again(&mut self, card: &Customer, load: Option<&DeskRequest>, now: InputTime) -> bool {
+    pub(crate) fn issue_again(
+        &mut self,
+        card: &Customer,
+        load: Option<&DeskRequest>,
+        at_ms: i64,
+        now: InputTime,
+    ) -> bool {
         let exists = self.customer(card.owner).is_some() || self.edit_again(card) == RedoOutcome::Done;
-        exists && load.is_none_or(|load| self.ask_again(load, now) == RedoOutcome::Done)
+        exists && load.is_none_or(|load| self.ask_again(load, at_ms, now) == RedoOutcome::Done)
     }
 
     fn has_posted(&self, operation: OperationId) -> bool {
         self.book.is_posted(operation.line(1))
     }
 
-    pub(crate) fn ask_again(&mut self, request: &DeskRequest, now: InputTime) -> RedoOutcome {
+    /// `at_ms` is when it was first asked.
+    pub(crate) fn ask_again(&mut self, request: &DeskRequest, at_ms: i64, now: InputTime) -> RedoOutcome {
         if self.has_posted(request.operation) {
             // A store's copy of a capture stands alone, and the hold may have been redone after it.
             if let DeskAction::Capture { hold, .. } = request.what {
@@ -66,7 +87,7 @@ impl Root {
             }
             return RedoOutcome::Done;
         }
-        self.mark_time(now);
+        self.mark_origin(request.operation, at_ms, now);
         // A block that came after the payment is in force again already.
         self.is_redoing = true;
         let outcome = self.ask(request, now);
@@ -83,10 +104,12 @@ impl Root {
         operation: OperationId,
         by: &OperatorNumber,
         allow: bool,
+        at_ms: i64,
         now: InputTime,
     ) -> RedoOutcome {
         let is_correction =
             self.requests.get(&operation).is_some_and(|approval| matches!(approval.what, DeskAction::Adjust { .. }));
+        self.mark_origin(operation, at_ms, now);
         let is_judged = is_correction && self.judge(operation, by, allow, now).is_ok();
         RedoOutcome::done_if(is_judged || self.has_posted(operation))
     }

@@ -250,8 +250,7 @@ impl Root {
             }
         };
         if !self.open_wallet(wallet) {
-            let may_come_back = document.recovered || self.meta.recovering || self.peers[&store].row.waits();
-            if !may_come_back {
+            if !document.recovered && !self.peers[&store].row.waits() && !self.awaits_redo(now) {
                 return self.post_to_suspense(store, document, transfer, wallet, now);
             }
             // A customer who was entered after the backup comes back only once every store has reported.
@@ -375,8 +374,11 @@ impl Root {
                 self.quarantine(store, inc, now);
             }
             RootNotice::Customer(customer) => self.relearn_customer(*customer, store, now),
-            RootNotice::Copy { transfers } => {
+            RootNotice::Copy { transfers, at_ms } => {
                 for transfer in transfers {
+                    if let Some(at_ms) = at_ms {
+                        self.mark_origin(transfer.id.operation(), at_ms, now);
+                    }
                     self.relearn_copy(transfer, now);
                 }
             }

@@ -39,7 +39,7 @@ impl Subordinate {
         }
 
         let stamp = OriginStamp {
-            wall_ms: now.wall_ms,
+            wall_ms: settlement.at_ms.unwrap_or(now.wall_ms),
             day: day_of(settlement.business_day),
             till,
             operator: Some(settlement.operator.clone()),

@@ -188,7 +188,8 @@ pub(super) fn recent(
 
 /// Returns `None` if the receipt has no operations, or is from before the business day `from`.
 fn settled_since(receipt: Closed, from: Option<NaiveDate>) -> Option<ReceiptSettlement> {
-    let Closed { uid, operator, business_day, accounts: operations, .. } = receipt;
+    let Closed { uid, operator, business_day, at, accounts: operations, .. } = receipt;
+    let at_ms = Some(at.timestamp_millis());
     let counts = !operations.is_empty() && from.is_none_or(|from| business_day >= from);
-    counts.then_some(ReceiptSettlement { receipt: uid, operator, business_day, operations })
+    counts.then_some(ReceiptSettlement { receipt: uid, operator, business_day, at_ms, operations })
 }

@@ -4,9 +4,10 @@ use std::path::Path;
 use std::time::Duration;
 
 use backups::machine::SETTINGS_FOLDER;
-use backups::repository::{BackupPlace, RecoveryKey, RepositoryError, S3Bucket};
+use backups::repository::{RecoveryKey, RepositoryError, S3Bucket};
 use backups::unpacked::{UnpackedBackup, backup_times, end_of_minute_ms, place_of};
 use business::setup::{FetchedBackup, FirstRun, RestoreFailure, RestoreRequest};
+use chrono::NaiveDateTime;
 
 use crate::settings::{self, FETCHED_BACKUP, FILE_IN_FOLDER};
 
@@ -26,7 +27,12 @@ async fn fetch(asked: RestoreRequest) -> Result<FetchedBackup, RestoreFailure> {
     let until_ms = until.map_or(i64::MAX, end_of_minute_ms);
     let unpacked = match UnpackedBackup::fetch(&place, key.clone(), until_ms, Path::new(".")).await {
         Ok(unpacked) => unpacked,
-        Err(error) => return Err(explain(error, &place, key).await),
+        // A place that does not answer is not asked again.
+        Err(error @ RepositoryError::Other(_)) => return Err(explain(error, Vec::new())),
+        Err(error) => {
+            let times = backup_times(&place, key, &error, until_ms).await;
+            return Err(explain(error, times));
+        }
     };
 
     if !unpacked.has_settings() {
@@ -44,14 +50,14 @@ fn port_of_chain_store() -> Option<u16> {
     restored.listen.rsplit_once(':').filter(|_| restored.head_office.is_none())?.1.parse().ok()
 }
 
-async fn explain(error: RepositoryError, place: &BackupPlace, key: RecoveryKey) -> RestoreFailure {
+fn explain(error: RepositoryError, times: Vec<NaiveDateTime>) -> RestoreFailure {
     match error {
         RepositoryError::MistypedKey => RestoreFailure::MistypedKey,
         RepositoryError::OtherKey => RestoreFailure::OtherKey,
         RepositoryError::NoBackups => RestoreFailure::NoBackups,
-        RepositoryError::ReplacedKey => RestoreFailure::ReplacedKey { times: backup_times(place, key).await },
-        RepositoryError::TooEarly => RestoreFailure::TooEarly { times: backup_times(place, key).await },
-        RepositoryError::Damaged(file) => RestoreFailure::Damaged { file, times: backup_times(place, key).await },
+        RepositoryError::ReplacedKey => RestoreFailure::ReplacedKey { times },
+        RepositoryError::TooEarly => RestoreFailure::TooEarly { times },
+        RepositoryError::Damaged(file) => RestoreFailure::Damaged { file, times },
         RepositoryError::Other(error) => RestoreFailure::Unreadable(format!("{error:#}")),
     }
 }
