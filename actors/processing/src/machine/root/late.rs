@@ -25,6 +25,9 @@ const REPORTS_WAIT_MS: u64 = 60 * 60_000;
 pub(super) struct LateDebt {
     store: NodeId,
     operation: OperationId,
+    /// Its time, in Unix milliseconds.
+    #[serde(default)]
+    at_ms: Option<i64>,
 }
 
 impl Root {
@@ -112,7 +115,7 @@ impl Root {
             let id = operation.line(OWED);
             let reference = transfer.reference;
             self.post(movement(id, TransferCode::LateSpend, debt_of(wallet), transfer.credit, left, reference), now);
-            let debt = LateDebt { store, operation };
+            let debt = LateDebt { store, operation, at_ms: Some(document.stamp.wall_ms) };
             self.book.put(space::LATE_DEBT, &wallet.0.to_be_bytes(), &debt);
             // A steady flow of new debts must not put the alerts off for ever.
             if self.late_debts.is_empty() || now.moment.elapsed_ms < self.debts_quiet_ms + DEBT_ALERT_DELAY_MS {
@@ -141,7 +144,7 @@ impl Root {
         {
             return;
         }
-        for (wallet, LateDebt { store, operation }) in std::mem::take(&mut self.late_debts) {
+        for (wallet, LateDebt { store, operation, .. }) in std::mem::take(&mut self.late_debts) {
             self.book.remove(space::LATE_DEBT, &wallet.0.to_be_bytes());
             let wallet = self.people.surviving(wallet);
             // Rights that stores hold will repay it.
@@ -297,6 +300,10 @@ impl Root {
         let subject: [&[u8]; 4] =
             [tag, &wallet.0.to_le_bytes(), &debtor.to_le_bytes(), &account.credits_posted.to_le_bytes()];
         let operation = derived(now, &subject);
+        // After a restore a spend may come back before the money for it, and this is what statements show of it.
+        if let Some(at_ms) = self.late_debts.get(&wallet).and_then(|debt| debt.at_ms) {
+            self.mark_origin(operation, at_ms, now);
+        }
         let Some(payer) = self.fund_debtor(debtor, operation, wallet, available, now) else { return };
         self.post(Transfer::plain(operation.line(1), TransferCode::Settle, payer, owed_to, available), now);
     }
