@@ -136,6 +136,7 @@ impl MigratorTrait for ServerMigrator {
             trade::m20270104_salvaged_receipts::Migration::boxed(),
             shared::m20270104_request_keys::Migration::boxed(),
             shared::m20270104_folded_searches::Migration::boxed(),
+            stock::m20270104_archived_suppliers::Migration::boxed(),
         ]
     }
 }

@@ -8,6 +8,7 @@ pub(crate) mod m20261231_supplier_debts;
 pub(crate) mod m20270101_stock_partitions;
 pub(crate) mod m20270102_stock_sales_days;
 pub(crate) mod m20270102_stock_sales_packs;
+pub(crate) mod m20270104_archived_suppliers;
 
 pub mod stock_balance;
 pub mod stock_change;

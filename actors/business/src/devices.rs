@@ -17,7 +17,7 @@ use messages::v1::machines::DeviceKeys;
 use web::components::icon;
 use web::texts::{Language, Localizer, Texts};
 
-pub use form::{DevicesForm, form_values, read};
+pub(crate) use form::{DevicesForm, form_values, read};
 
 static TEXTS: LazyLock<Texts> = web::locales!("devices.ftl");
 

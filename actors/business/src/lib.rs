@@ -7,7 +7,6 @@
 
 pub mod admission;
 pub mod checks;
-mod controls;
 mod day_end;
 pub mod devices;
 pub mod records;

@@ -19,6 +19,8 @@ use runtime::clock::Clock;
 use sea_orm::DbErr;
 use serde::Serialize;
 use serde_json::Value;
+use web::forms::FormError;
+use web::http_error::HttpError;
 
 use crate::checks::{check_business, check_store, check_till};
 
@@ -126,4 +128,13 @@ impl BusinessRecords {
 
 fn json(record: &impl Serialize) -> Value {
     serde_json::to_value(record).unwrap_or_default()
+}
+
+impl From<RecordError> for FormError {
+    fn from(error: RecordError) -> FormError {
+        match error {
+            RecordError::Invalid(invalid) => invalid.into(),
+            RecordError::Database(error) => HttpError::internal(error).into(),
+        }
+    }
 }

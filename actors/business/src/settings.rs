@@ -2,7 +2,6 @@
 
 pub(crate) mod company;
 pub mod defaults;
-pub(crate) mod form;
 pub(crate) mod logo;
 pub mod ports;
 pub(crate) mod preview;

@@ -24,7 +24,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::sync::Mutex;
 use web::address::with_query;
-use web::forms::{Choice, Field, FormData, choice, stale, text};
+use web::forms::{Choice, FormState, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
@@ -33,9 +33,8 @@ use web::routes::{GuardedRoute, get, post};
 use web::site::Pages;
 use web::texts::{Language, Localizer, Texts};
 
-use crate::controls::{FormControl, as_sentence};
 use crate::devices::{DevicePorts, OutcomeNotice};
-use crate::records::{BusinessRecords, RecordError};
+use crate::records::BusinessRecords;
 use crate::rights::ManageBusiness;
 use ports::ChainPorts;
 
@@ -147,7 +146,7 @@ fn non_empty(text: &str) -> Option<String> {
     (!text.is_empty()).then(|| text.to_owned())
 }
 
-fn languages() -> [Choice; 3] {
+pub(crate) fn languages() -> [Choice; 3] {
     Language::ALL.map(|language| choice(language.code(), language.name()))
 }
 
@@ -167,95 +166,6 @@ fn read_product(name: &str) -> Result<Option<Product>, ValidationError> {
     non_empty(name).map(read).transpose()
 }
 
-/// Why a form was not carried out. The first two are shown with the form and what was typed.
-enum FormRejection {
-    Mistakes(Vec<ValidationError>),
-    /// It concerns no single field.
-    Whole(HttpError),
-    Failed(HttpError),
-}
-
-impl From<ValidationError> for FormRejection {
-    fn from(invalid: ValidationError) -> FormRejection {
-        FormRejection::Mistakes(vec![invalid])
-    }
-}
-
-impl From<RecordError> for FormRejection {
-    fn from(error: RecordError) -> FormRejection {
-        match error {
-            RecordError::Invalid(invalid) => invalid.into(),
-            RecordError::Database(error) => FormRejection::Failed(HttpError::internal(error)),
-        }
-    }
-}
-
-impl From<sea_orm::DbErr> for FormRejection {
-    fn from(error: sea_orm::DbErr) -> FormRejection {
-        FormRejection::Failed(HttpError::internal(error))
-    }
-}
-
-impl FormRejection {
-    /// Words the rejection for a caller that has no form.
-    fn refusal(self, l10n: &Localizer) -> HttpError {
-        match self {
-            FormRejection::Mistakes(mistakes) => {
-                let each = mistakes.iter().map(|invalid| format!("{}: {}", invalid.field, as_sentence(l10n, invalid)));
-                HttpError::against_rules(each.collect::<Vec<_>>().join(" "))
-            }
-            FormRejection::Whole(refusal) | FormRejection::Failed(refusal) => refusal,
-        }
-    }
-}
-
-/// A form as it is to be drawn.
-#[derive(Default)]
-struct FormDraft {
-    values: FormData,
-    mistakes: Vec<ValidationError>,
-    outcome: Option<OutcomeNotice>,
-    /// It gives the answer its status.
-    refusal: Option<HttpError>,
-}
-
-impl FormDraft {
-    fn rejected(l10n: &Localizer, values: FormData, rejection: FormRejection) -> Result<FormDraft, HttpError> {
-        let (refusal, mistakes) = match rejection {
-            FormRejection::Mistakes(mistakes) => (HttpError::against_rules(l10n.tr("not-saved")), mistakes),
-            FormRejection::Whole(refusal) => (refusal, Vec::new()),
-            FormRejection::Failed(refusal) => return Err(refusal),
-        };
-        let outcome = Some(OutcomeNotice { is_good: false, text: refusal.message(l10n) });
-        Ok(FormDraft { values, mistakes, outcome, refusal: Some(refusal) })
-    }
-
-    /// The form again, if saving `sent` would undo what somebody else has changed in `current` meanwhile.
-    fn if_stale(l10n: &Localizer, controls: &[FormControl], current: &FormData, sent: &FormData) -> Option<FormDraft> {
-        let flash = stale::check(l10n, &fields(controls), current, sent)?;
-        FormDraft::rejected(l10n, flash.form_data, FormRejection::Whole(flash.refusal?)).ok()
-    }
-
-    /// The value of the hidden field that tells a stale form.
-    fn stamp(&self, controls: &[FormControl]) -> String {
-        text(&stale::stamped(&fields(controls), self.values.clone()), stale::SEEN).to_owned()
-    }
-
-    fn render<R>(
-        &self,
-        page: &Page<R, StoresState>,
-        title: &str,
-        live: Option<&str>,
-        body: &impl Template,
-    ) -> HttpResult {
-        let mut answer = page.render_console(title, LIST, live, body)?;
-        if let Some(refusal) = &self.refusal {
-            *answer.status_mut() = refusal.status();
-        }
-        Ok(answer)
-    }
-}
-
-fn fields(controls: &[FormControl]) -> Vec<Field> {
-    controls.iter().map(FormControl::field).collect()
+fn render_form<R>(page: &Page<R, StoresState>, form: &FormState, title: &str, body: &impl Template) -> HttpResult {
+    Ok(form.with_status(page.render_console(title, LIST, None, body)?))
 }

@@ -2,15 +2,15 @@
 
 use program::events::EventPublisher;
 use program::feature::NodeContext;
-use program::records::{Author, RecordList, RecordState, RecordStore};
+use program::records::{Author, ListedRecord, RecordList, RecordState, RecordStore, is_archived};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use db::{Executor, QueryExt};
+use domain::require;
 use domain::validation::ValidationError;
-use domain::validation_error;
 use sea_orm::{DatabaseTransaction, DbErr};
-use serde_json::{Value, json};
+use serde_json::Value;
 use tokio::sync::{Mutex, watch};
 
 use crate::channel::MAIL;
@@ -19,7 +19,7 @@ use crate::settings::DispatchSettings;
 use crate::stored::StoredChannel;
 
 /// The change log lists channels among the connected systems.
-const CHANNELS: RecordList = RecordList::new("dispatch_channels")
+pub(crate) const CHANNELS: RecordList = RecordList::new("dispatch_channels")
     .with_secrets(&["password", "secret", "url"])
     .giving_access()
     .logged_as("exchange", |fields| drop(fields.remove("kind")));
@@ -34,12 +34,6 @@ pub(crate) struct ChannelBook {
     joined: watch::Sender<Option<Arc<DispatchSettings>>>,
     /// It keeps an older reading from replacing a newer one.
     reloading: Mutex<()>,
-}
-
-/// `None` stands for a channel that does not exist.
-pub(crate) struct ChannelEdit<'a> {
-    pub(crate) before: Option<&'a StoredChannel>,
-    pub(crate) after: Option<&'a StoredChannel>,
 }
 
 pub(crate) enum ChannelEditError {
@@ -85,10 +79,20 @@ impl ChannelBook {
         Ok(stored)
     }
 
-    async fn read(&self, db: &dyn Executor) -> Result<ChannelsById, DbErr> {
-        let mut stored: ChannelsById = self.store.read(db).await?;
+    /// Returns the stored channels that the file leaves, also those that are archived.
+    pub(crate) async fn stored(&self) -> Result<BTreeMap<String, Value>, DbErr> {
+        self.stored_in(&self.store.database().reader).await
+    }
+
+    async fn stored_in(&self, db: &dyn Executor) -> Result<BTreeMap<String, Value>, DbErr> {
+        let mut stored: BTreeMap<String, Value> = self.store.read(db).await?;
         stored.retain(|id, _| !self.is_in_file(id));
         Ok(stored)
+    }
+
+    async fn read(&self, db: &dyn Executor) -> Result<ChannelsById, DbErr> {
+        let in_use = self.stored_in(db).await?.into_iter().filter(|(_, stored)| !is_archived(stored));
+        serde_json::from_value(in_use.collect()).map_err(|error| DbErr::Json(error.to_string()))
     }
 
     fn is_in_file(&self, id: &str) -> bool {
@@ -112,24 +116,23 @@ impl ChannelBook {
     /// Checks, stores and logs the edit, if the channel is still as it was before.
     pub(crate) async fn apply(
         &self,
-        edit: ChannelEdit<'_>,
+        before: Option<&ListedRecord>,
+        after: RecordState,
         author: Author<'_>,
         events: EventPublisher,
     ) -> Result<(), ChannelEditError> {
         // The book is older than the publisher, which is made from it.
         let store = self.store.clone().publishing_to(events);
         let mut list = store.open().await?;
-        let stored = serde_json::from_value(json!(list.records())).map_err(|error| DbErr::Json(error.to_string()))?;
-        self.check(stored, &edit).map_err(ChannelEditError::Invalid)?;
+        self.check(list.records(), before, &after.id).map_err(ChannelEditError::Invalid)?;
 
-        let id = edit.after.or(edit.before).map(StoredChannel::id).unwrap_or_default();
-        if let Some(old_id) = edit.before.map(StoredChannel::id).filter(|old_id| *old_id != id) {
-            list.put(author, &old_id, Value::Null).await?;
+        if let Some(before) = before.filter(|before| before.id != after.id) {
+            list.put(author, &before.id, Value::Null).await?;
         }
-        list.put(author, &id, json!(edit.after)).await?;
-        if edit.after.is_none() {
-            discard_unsent(list.transaction(), &id).await?;
+        if is_out_of_use(&after.stored) {
+            discard_unsent(list.transaction(), &after.id).await?;
         }
+        list.put(author, &after.id, after.stored).await?;
         list.commit().await?;
         self.reload().await?;
         Ok(())
@@ -140,7 +143,7 @@ impl ChannelBook {
         let book = self.clone();
         context.restore_steps.redo(CHANNELS.name, async move |state: RecordState| {
             let mut list = book.store.open().await?;
-            if state.stored.is_null() {
+            if is_out_of_use(&state.stored) {
                 discard_unsent(list.transaction(), &state.id).await?;
             }
             let outcome = list.redo(state);
@@ -150,20 +153,22 @@ impl ChannelBook {
         });
     }
 
-    fn check(&self, mut stored: ChannelsById, edit: &ChannelEdit<'_>) -> Result<(), ValidationError> {
-        if edit.before.is_some_and(|before| stored.remove(&before.id()).as_ref() != Some(before)) {
-            return Err(validation_error!("", "stale-form"));
-        }
-        let Some(after) = edit.after else { return Ok(()) };
-        after.settings()?;
-        if self.is_in_file(&after.id()) || stored.insert(after.id(), after.clone()).is_some() {
-            return Err(validation_error!("", "bad-channel-taken"));
-        }
-        if stored.len() > CHANNELS_MAX {
-            return Err(validation_error!("", "bad-channel-count", max = CHANNELS_MAX));
-        }
+    fn check(
+        &self,
+        stored: &BTreeMap<String, Value>,
+        before: Option<&ListedRecord>,
+        id: &str,
+    ) -> Result<(), ValidationError> {
+        require!(before.is_none_or(|before| stored.get(&before.id) == Some(&before.stored)), "", "stale-form");
+        let is_free = before.is_some_and(|before| before.id == id) || !stored.contains_key(id);
+        require!(is_free && !self.is_in_file(id), "", "bad-channel-taken");
+        require!(before.is_some() || stored.len() < CHANNELS_MAX, "", "bad-channel-count", max = CHANNELS_MAX);
         Ok(())
     }
+}
+
+fn is_out_of_use(stored: &Value) -> bool {
+    stored.is_null() || is_archived(stored)
 }
 
 async fn discard_unsent(transaction: &DatabaseTransaction, channel: &str) -> Result<(), DbErr> {

@@ -2,9 +2,9 @@
 
 mod channels;
 mod deliveries;
-mod editor;
 mod reports;
 
+use program::records::{self, ListPlace, RecordBook};
 use web::menu::{MenuGroup, MenuItem};
 use web::page::AppState;
 use web::rights::{ConnectSystems, OperateNode, ViewSales};
@@ -14,13 +14,23 @@ use web::texts::Texts;
 
 use crate::saved::SavedReports;
 
-const MENU: [MenuItem; 1] = [MenuItem {
-    href: deliveries::PATH,
-    label: "deliveries",
-    right: OperateNode,
-    group: MenuGroup::Connections,
-    position: 40,
-}];
+const CHANNELS: ListPlace = SavedReports::PLACE;
+const MENU: [MenuItem; 2] = [
+    MenuItem {
+        href: CHANNELS.href,
+        label: CHANNELS.title,
+        right: ConnectSystems,
+        group: CHANNELS.group,
+        position: CHANNELS.position,
+    },
+    MenuItem {
+        href: deliveries::PATH,
+        label: "deliveries",
+        right: OperateNode,
+        group: MenuGroup::Connections,
+        position: 40,
+    },
+];
 
 impl AppState for SavedReports {
     fn texts() -> &'static Texts {
@@ -33,12 +43,12 @@ pub(crate) fn pages(saved: SavedReports) -> Pages {
 }
 
 fn routes() -> Vec<GuardedRoute> {
-    vec![
+    let mut routes = vec![
         get(reports::PATH, Some(ViewSales), |route| route.to(reports::page)).for_stores(),
         post(reports::PATH, Some(ViewSales), |route| route.to(reports::change)).for_stores(),
-        get(editor::PATH, Some(ConnectSystems), |route| route.to(editor::page)),
-        post(editor::PATH, Some(ConnectSystems), |route| route.to(editor::save)),
         get(deliveries::PATH, Some(OperateNode), |route| route.to(deliveries::page)),
         post(deliveries::PATH, Some(OperateNode), |route| route.to(deliveries::change)),
-    ]
+    ];
+    routes.extend(records::routes::<SavedReports>());
+    routes
 }

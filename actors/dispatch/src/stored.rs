@@ -58,9 +58,12 @@ pub(crate) struct StoredRecipient {
 
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct StoredWebhook {
+    /// The queue knows the webhook by it, so only the title can change.
     name: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    title: Option<String>,
     url: String,
-    pub(crate) secret: String,
+    secret: String,
     events: Vec<String>,
     events_per_call: Option<u32>,
     stores: Vec<StoreId>,
@@ -149,6 +152,7 @@ impl StoredWebhook {
     fn settings(&self) -> Result<Webhook, ValidationError> {
         check_text("name", &self.name, NAME_CHARS_MAX)?;
         require!(is_webhook_name(&self.name), "name", "bad-webhook-name");
+        self.title.iter().try_for_each(|title| check_text("title", title, NAME_CHARS_MAX))?;
         check_text("url", &self.url, TEXT_CHARS_MAX)?;
         let events_per_call = self.events_per_call.unwrap_or(1);
         check_range("events_per_call", events_per_call, 1..=EVENTS_PER_CALL_MAX)?;
@@ -164,6 +168,7 @@ impl StoredWebhook {
         };
         let known_count = EventKind::names().iter().filter(|event| hook.wants(event)).count();
         require!(known_count > 0 && known_count == self.events.len(), "events", "bad-webhook-events");
+        require!(hook.key().is_ok(), "secret", "bad-webhook-secret");
         require!(hook.check().is_ok(), "url", "bad-webhook-url");
         Ok(hook)
     }

@@ -88,7 +88,7 @@ async fn contribute(page: Page<(), Exchange>, topic: Rc<PageTopic>) -> Contribut
             inbox.push(InboxEntry {
                 tone: StatusTone::Warning,
                 icon: "alert",
-                title: page.l10n.tr_with(key, [("partner", partner.name.as_str().into())]),
+                title: page.l10n.tr_with(key, [("partner", partner.title().into())]),
                 place: String::new(),
                 advice: page.tr(&format!("{key}-advice")),
                 action: Some(PageLink::new(page.tr("journal-title"), address(JOURNAL, &partner))),
@@ -105,11 +105,10 @@ fn routes() -> Vec<GuardedRoute> {
         get(LIVE, right, |route| route.to(live)),
         get(JOURNAL, right, |route| route.to(journal)),
         post(JOURNAL, right, |route| route.to(act)),
-        get(PARTNER, Some(ConnectSystems), |route| route.to(editor::page)),
-        post(PARTNER, Some(ConnectSystems), |route| route.to(editor::save)),
         get(ENTRY, right, |route| route.to(entry)),
         get(FILE, right, |route| route.to(file)),
     ];
+    routes.extend(program::records::routes::<Exchange>());
     routes.extend(formats::all().iter().flat_map(|kind| (kind.routes)()));
     routes
 }
@@ -159,7 +158,11 @@ fn render_live(page: &ExchangePage, title: &str, from: &str, layout: &PageLayout
 async fn overview(page: ExchangePage) -> HttpResult {
     let partners = tables::partners(&page.l10n, &page.partners()).await.map_err(HttpError::internal)?;
     let live = (!partners.rows.is_empty()).then_some("partners");
-    let actions = Vec::from_iter(page.may(ConnectSystems).then(|| PageLink::new(page.tr("partner-add"), PARTNER)));
+    let mut actions = vec![
+        PageLink::new(page.tr("partner-add"), format!("{PARTNER}?new=true")),
+        PageLink::new(page.tr("partners-set-up"), PARTNER),
+    ];
+    actions.retain(|_| page.may(ConnectSystems));
     let layout = PageLayout { actions, sections: vec![section(partners, live)], ..PageLayout::default() };
     render_live(&page, &page.tr("exchange-title"), LIVE, &layout)
 }
@@ -225,7 +228,7 @@ async fn render_journal(page: &ExchangePage, query: &PartnerQuery, flash: Flash)
         list.links.push((l10n.tr("journal-older"), format!("{here}&before={}", last.number)));
     }
 
-    let title = l10n.tr_with("partner-title", [("partner", partner.name.as_str().into())]);
+    let title = l10n.tr_with("partner-title", [("partner", partner.title().into())]);
     let mut layout = PageLayout { flash, sections: vec![state, actions, list], ..PageLayout::default() };
     if page.book.is_in_file(&partner.name) {
         layout.sections[0].note = l10n.tr("partner-in-file");
@@ -329,7 +332,7 @@ async fn entry(page: ExchangePage, query: Query<PartnerQuery>) -> HttpResult {
         sections.push(oddities);
     }
 
-    let title = [("partner", partner.name.as_str().into()), ("number", entry.number.to_string().into())];
+    let title = [("partner", partner.title().into()), ("number", entry.number.to_string().into())];
     page.render_sheet(&l10n.tr_with("entry-title", title), PATH, &PageLayout { sections, ..PageLayout::default() })
 }
 

@@ -167,6 +167,10 @@ impl Deref for Partner {
 }
 
 impl Partner {
+    pub(crate) fn title(&self) -> &str {
+        self.settings.title.as_deref().unwrap_or(&self.name)
+    }
+
     /// The partner's format, if it is an `F`.
     pub fn options<F: ExchangeFormat>(&self) -> Option<&F> {
         (&*self.format as &dyn Any).downcast_ref()

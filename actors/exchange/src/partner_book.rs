@@ -8,7 +8,7 @@ use std::sync::Arc;
 use anyhow::Context;
 use db::database::Database;
 use program::feature::NodeContext;
-use program::records::{Author, RecordList, RecordStore};
+use program::records::{Author, RecordList, RecordState, RecordStore, is_archived};
 use sea_orm::DbErr;
 use serde::Deserialize;
 use serde_json::{Map, Value};
@@ -16,7 +16,7 @@ use serde_json::{Map, Value};
 use crate::settings::{ExchangeSettings, PartnerAddress, PartnerSettings};
 
 pub(crate) const PARTNERS_MAX: usize = 50;
-const PARTNERS: RecordList = RecordList::new("exchange_partners")
+pub(crate) const PARTNERS: RecordList = RecordList::new("exchange_partners")
     // An address may have a password or a token in it.
     .with_secrets(&["password", "remote_password", "remote_token", "from", "to"])
     .giving_access()
@@ -29,13 +29,6 @@ pub struct PartnerBook {
     /// The node's data folder.
     pub(crate) folder: PathBuf,
     pub(crate) of_file: Arc<ExchangeSettings>,
-}
-
-/// Null stands for a partner that does not exist.
-pub(crate) struct PartnerEdit<'a> {
-    pub(crate) name: &'a str,
-    pub(crate) before: &'a Value,
-    pub(crate) after: Value,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -87,7 +80,7 @@ impl PartnerBook {
 
     fn with_file(&self, stored: &BTreeMap<String, Value>) -> anyhow::Result<BTreeMap<String, PartnerSettings>> {
         let mut all = self.of_file.0.clone();
-        for (name, value) in stored.iter().filter(|(name, _)| !self.is_in_file(name)) {
+        for (name, value) in stored.iter().filter(|(name, value)| !self.is_in_file(name) && !is_archived(value)) {
             let mut settings = PartnerSettings::deserialize(value).with_context(|| format!("partner \"{name}\""))?;
             for address in settings.from.iter_mut().chain(&mut settings.to) {
                 if let PartnerAddress::Folder(folder) = address {
@@ -99,9 +92,15 @@ impl PartnerBook {
         Ok(all)
     }
 
-    /// Stores the edit and logs it, if the partner is still as it was before.
-    pub(crate) async fn apply(&self, edit: PartnerEdit<'_>, author: Author<'_>) -> Result<(), PartnerEditError> {
-        let PartnerEdit { name, before, after } = edit;
+    /// Stores the edit and logs it, if the partner is still as it was `before`. Null stands for none.
+    pub(crate) async fn apply(
+        &self,
+        before: &Value,
+        after: RecordState,
+        author: Author<'_>,
+    ) -> Result<(), PartnerEditError> {
+        let RecordState { id: name, stored: after } = after;
+        let name = name.as_str();
         let mut list = self.store.open().await?;
         if self.is_in_file(name) || list.records().get(name).unwrap_or(&Value::Null) != before {
             return Err(PartnerEditError::Conflict);

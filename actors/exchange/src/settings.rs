@@ -95,6 +95,8 @@ impl TryFrom<BTreeMap<String, PartnerSettings>> for ExchangeSettings {
 #[derive(Clone, PartialEq, Deserialize)]
 #[serde(default, deny_unknown_fields, expecting = "a table [exchange.NAME]")]
 pub struct PartnerSettings {
+    /// Pages show it in place of the name, which cannot change.
+    pub title: Option<String>,
     pub format: String,
     pub options: FormatOptions,
     pub from: Option<PartnerAddress>,
@@ -135,6 +137,7 @@ pub struct PartnerSettings {
 impl Default for PartnerSettings {
     fn default() -> PartnerSettings {
         PartnerSettings {
+            title: None,
             format: String::new(),
             options: FormatOptions::new(),
             from: None,

@@ -28,7 +28,17 @@ const EMAIL_CHARS_MAX: usize = 254;
 
 const SUPPLIER: UpsertSpec = UpsertSpec {
     key: &["id"],
-    replace: &["name", "tax_number", "contact", "lead_days", "interval_days", "email", "address", "payment_days"],
+    replace: &[
+        "name",
+        "tax_number",
+        "contact",
+        "lead_days",
+        "interval_days",
+        "email",
+        "address",
+        "payment_days",
+        "archived",
+    ],
     ..UpsertSpec::new("stock_supplier", &[])
 };
 
@@ -50,6 +60,9 @@ pub struct Supplier {
     pub interval_days: u32,
     /// An invoice is due this many days after its date. Without this it is due at once, and no reminder is shown.
     pub payment_days: Option<u32>,
+    /// An archived supplier is no longer offered, but its documents and debts stay.
+    #[serde(rename = "archived", skip_serializing_if = "std::ops::Not::not")]
+    pub is_archived: bool,
 }
 
 impl Default for Supplier {
@@ -64,6 +77,7 @@ impl Default for Supplier {
             lead_days: 2,
             interval_days: 7,
             payment_days: None,
+            is_archived: false,
         }
     }
 }
@@ -112,6 +126,7 @@ impl From<stock_supplier::Model> for Supplier {
             lead_days: days(row.lead_days),
             interval_days: days(row.interval_days),
             payment_days: row.payment_days.map(days),
+            is_archived: row.archived != 0,
         }
     }
 }
@@ -122,9 +137,10 @@ pub(crate) async fn all(db: &dyn Executor) -> Result<BTreeMap<String, Supplier>,
     Ok(rows.into_iter().map(|row| (row.id.clone(), row.into())).collect())
 }
 
-/// Returns the names of the suppliers by their ids. Every store asks for them often, so nothing else is read.
+/// Returns the names of the suppliers in use by their ids. Every store asks for them often, so nothing else is read.
 pub(crate) async fn names(db: &dyn Executor) -> Result<BTreeMap<String, String>, DbErr> {
-    let rows: Vec<SupplierName> = db::sql("SELECT id, name FROM stock_supplier", []).fetch_rows(db).await?;
+    let rows: Vec<SupplierName> =
+        db::sql("SELECT id, name FROM stock_supplier WHERE archived = 0", []).fetch_rows(db).await?;
     Ok(rows.into_iter().map(|row| (row.id, row.name)).collect())
 }
 
@@ -149,9 +165,10 @@ pub(crate) async fn of_document(db: &dyn Executor, document: &StockDocument) -> 
 }
 
 async fn write(transaction: &DatabaseTransaction, supplier: Supplier) -> Result<(), DbErr> {
-    let Supplier { id, name, tax_number, contact, email, address, lead_days, interval_days, payment_days } = supplier;
+    let Supplier { id, name, tax_number, contact, email, address, lead_days, interval_days, payment_days, is_archived } =
+        supplier;
     let mut row = values![id, name, tax_number, contact, i64::from(lead_days)];
-    row.extend(values![i64::from(interval_days), email, address, payment_days.map(i64::from)]);
+    row.extend(values![i64::from(interval_days), email, address, payment_days.map(i64::from), i64::from(is_archived)]);
     bulk::write(transaction, &SUPPLIER, row).await
 }
 

@@ -17,4 +17,5 @@ pub struct Model {
     pub address: String,
     pub payment_days: Option<i64>,
     pub balance: i64,
+    pub archived: i64,
 }

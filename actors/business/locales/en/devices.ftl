@@ -7,7 +7,6 @@ device-scanner = Barcode scanner
 device-display = Customer display
 device-qr-terminal = Terminal for QR payments
 device-permits = Permits for marked goods (TS PIoT)
-device-optional = optional
 device-none = None
 device-card-terminal-none = None, or not connected to the till
 device-scanner-none = None, or works as a keyboard

@@ -1,9 +1,5 @@
 ## Forms
-form-not-saved = Nothing was saved. { $why }
-form-stale = Somebody changed these settings after you opened the page. Nothing was saved. Reload to see their version, or save again to replace it.
 bad-zone-differs = The last shifts of these stores were in another time zone: { $stores }. Give each its own zone on its page under Stores and tills, or save again to move them all into this one.
-field-optional = optional
-field-choose = Choose…
 bad-not-chosen = Choose one from the list.
 scope-label = Store
 scope-all = All stores

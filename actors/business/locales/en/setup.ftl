@@ -100,7 +100,6 @@ setup-to-till = Continue to the till
 ## First till
 setup-till-title = What stands on your counter?
 setup-till-help = This computer is your first till. It sells without any device, and a scanner that types like a keyboard needs no setting.
-setup-devices-invalid = Nothing was saved. Correct the marked device.
 setup-test-print = Print a test receipt
 setup-finish = Finish
 ready-title = { $name } is open for business

@@ -148,7 +148,6 @@ machine-not-joined = No machine has joined yet.
 machine-lost = Lost or stolen
 machine-revoke = Revoke its access
 machine-unsent = Receipts and other documents that it had not sent at its last report: { $count }.
-not-saved = Nothing was saved. Correct the marked fields.
 unknown-action = This page has no such button.
 done-store-save = Saved.
 done-store-close = The store is closed.

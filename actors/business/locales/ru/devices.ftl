@@ -7,7 +7,6 @@ device-scanner = Сканер штрихкодов
 device-display = Дисплей покупателя
 device-qr-terminal = Терминал для оплаты по QR
 device-permits = Разрешительный режим (ТС ПИоТ)
-device-optional = необязательно
 device-none = Нет
 device-card-terminal-none = Нет или не подключён к кассе
 device-scanner-none = Нет или работает как клавиатура

@@ -7,7 +7,6 @@ device-scanner = Сканер штрихкодів
 device-display = Дисплей покупця
 device-qr-terminal = Термінал для оплати за QR
 device-permits = Дозволи на марковані товари (ТС ПІоТ)
-device-optional = необов’язково
 device-none = Немає
 device-card-terminal-none = Немає або не підключений до каси
 device-scanner-none = Немає або працює як клавіатура

@@ -7,14 +7,14 @@ use domain::validation::ValidationError;
 use domain::validation_error;
 use messages::v1::business::{DeviceRecord, TillDevices};
 use web::components::icon;
-use web::forms::{FormData, choice, text};
-use web::texts::{Language, Localizer};
+use web::forms::{Field, FieldKind, FormData, FormError, FormState, choice};
+use web::http_error::HttpError;
+use web::texts::Localizer;
 
 use super::{
     BAUD, DeviceKind, DeviceOption, DevicePorts, HTTPS, MEMORY, SERIAL, TCP, TEXTS, USB_PRINTER, UsualAddress,
 };
 use super::{check_devices, option_label, protocol_of};
-use crate::controls::FormControl;
 
 /// The ways to connect a device, as the form names them. An empty text means that there is no device.
 const NETWORK: &str = "network";
@@ -25,7 +25,7 @@ const SIMULATED: &str = "simulated";
 const SPEEDS: [&str; 8] = ["9600", "4800", "19200", "38400", "57600", "115200", "9600&frame=7e1", "4800&frame=8e1"];
 
 /// The form's values for these devices.
-pub fn form_values(ports: &dyn DevicePorts, devices: &TillDevices) -> FormData {
+pub(crate) fn form_values(ports: &dyn DevicePorts, devices: &TillDevices) -> FormData {
     let mut form_data = FormData::new();
     for kind in DeviceKind::ALL {
         let device = kind.of(devices);
@@ -55,8 +55,8 @@ fn is_web(ports: &dyn DevicePorts, kind: DeviceKind, device: &DeviceRecord) -> b
     protocol.is_some_and(|protocol| !matches!(protocol.address, UsualAddress::Tcp(_)))
 }
 
-/// The devices that a sent form names, or every mistake in it.
-pub fn read(ports: &dyn DevicePorts, sent: &FormData) -> Result<TillDevices, Vec<ValidationError>> {
+/// Returns the devices that a sent form names. The refusal points at every mistake.
+pub(crate) fn read(ports: &dyn DevicePorts, sent: &FormState) -> Result<TillDevices, HttpError> {
     let mut devices = TillDevices::default();
     let mut mistakes = Vec::new();
     for kind in DeviceKind::ALL {
@@ -66,15 +66,19 @@ pub fn read(ports: &dyn DevicePorts, sent: &FormData) -> Result<TillDevices, Vec
         }
     }
     mistakes.extend(check_devices(ports, &devices));
-    if mistakes.is_empty() { Ok(devices) } else { Err(mistakes) }
+    if mistakes.is_empty() {
+        Ok(devices)
+    } else {
+        Err(FormError::Invalid(mistakes).for_page(&Localizer::new(&TEXTS, sent.l10n.language())))
+    }
 }
 
 fn read_device(
     ports: &dyn DevicePorts,
     kind: DeviceKind,
-    sent: &FormData,
+    sent: &FormState,
 ) -> Result<Option<DeviceRecord>, ValidationError> {
-    let part = |name: &str| text(sent, &kind.field(name));
+    let part = |name: &str| sent.value(&kind.field(name));
     let typed = part("address");
     let protocol = part("protocol");
     let known = protocol_of(ports, kind, protocol);
@@ -129,127 +133,114 @@ struct DeviceFold {
     summary: String,
     note: Option<String>,
     is_open: bool,
-    controls: Vec<FormControl>,
+    fields: Vec<Field>,
 }
 
 /// One fold for each device, without a `<form>` around them. Put `{{ devices|safe }}` directly into a card.
 #[derive(Template)]
 #[template(path = "stores/devices.html")]
-pub struct DevicesForm {
-    l10n: Localizer,
+pub(crate) struct DevicesForm {
+    form: FormState,
     folds: Vec<DeviceFold>,
 }
 
 impl DevicesForm {
-    /// `values` come from [`form_values`] or from the browser, and `mistakes` from [`read`].
-    pub fn new(
-        ports: &dyn DevicePorts,
-        language: Language,
-        values: &FormData,
-        mistakes: &[ValidationError],
-    ) -> DevicesForm {
-        let l10n = Localizer::new(&TEXTS, language);
-        let folds = DeviceKind::ALL.map(|kind| fold(ports, &l10n, kind, values, mistakes));
-        DevicesForm { l10n, folds: folds.into() }
+    /// The values of `form` come from [`form_values`] or from the browser.
+    pub(crate) fn new(ports: &dyn DevicePorts, form: &FormState) -> DevicesForm {
+        let mut form = FormState { l10n: Localizer::new(&TEXTS, form.l10n.language()), ..form.clone() };
+        let folds = DeviceKind::ALL.map(|kind| fold(ports, kind, &mut form));
+        DevicesForm { form, folds: folds.into() }
     }
 
     /// Where the country's law requires a fiscal device, its fold comes first and says so.
     #[must_use]
-    pub fn requiring_fiscal(mut self, is_required: bool) -> DevicesForm {
+    pub(crate) fn requiring_fiscal(mut self, is_required: bool) -> DevicesForm {
         if is_required {
             self.folds.sort_by_key(|fold| fold.kind != DeviceKind::Fiscal);
             self.folds[0].is_open = true;
-            self.folds[0].note = Some(self.l10n.tr("device-fiscal-required"));
+            self.folds[0].note = Some(self.form.l10n.tr("device-fiscal-required"));
         }
         self
     }
 
     /// Only Russia has a service that permits sales, so elsewhere its fold is left out unless it is in use.
     #[must_use]
-    pub fn offering_permits(mut self, is_offered: bool) -> DevicesForm {
-        let is_in_use = |fold: &DeviceFold| fold.controls.first().is_some_and(|line| !line.value.is_empty());
+    pub(crate) fn offering_permits(mut self, is_offered: bool) -> DevicesForm {
+        let is_in_use = |fold: &DeviceFold| !self.form.value(&fold.kind.field("line")).is_empty();
         self.folds.retain(|fold| fold.kind != DeviceKind::Permits || is_offered || is_in_use(fold));
         self
     }
 
     /// Marks the devices that these keys of the till's settings file decide.
     #[must_use]
-    pub fn overridden_by(mut self, keys: &[String]) -> DevicesForm {
+    pub(crate) fn overridden_by(mut self, keys: &[String]) -> DevicesForm {
         for fold in self.folds.iter_mut().filter(|fold| keys.iter().any(|key| key == fold.kind.key())) {
-            fold.summary = self.l10n.tr("device-in-file");
-            fold.note = Some(self.l10n.tr_with("device-overridden", [("key", fold.kind.key().into())]));
+            fold.summary = self.form.l10n.tr("device-in-file");
+            fold.note = Some(self.form.l10n.tr_with("device-overridden", [("key", fold.kind.key().into())]));
         }
         self
     }
 
-    /// Each control, with its device in its label.
-    pub(crate) fn controls(&self) -> impl Iterator<Item = FormControl> {
-        self.folds.iter().flat_map(|fold| {
-            let named = |control: &FormControl| FormControl {
-                label: format!("{}, {}", fold.title, control.label),
-                ..control.clone()
-            };
-            fold.controls.iter().map(named)
-        })
+    /// Returns each field under the heading of its device.
+    pub(crate) fn into_fields(self) -> impl Iterator<Item = Field> {
+        self.folds.into_iter().flat_map(|fold| fold.fields.into_iter().map(move |field| field.heading(&fold.title)))
     }
 }
 
-fn fold(
-    ports: &dyn DevicePorts,
-    l10n: &Localizer,
-    kind: DeviceKind,
-    values: &FormData,
-    mistakes: &[ValidationError],
-) -> DeviceFold {
+fn fold(ports: &dyn DevicePorts, kind: DeviceKind, form: &mut FormState) -> DeviceFold {
+    let l10n = form.l10n;
     let name = kind.key().replace('_', "-");
-    let control = |part: &str, class| {
-        let label = l10n.tr(&format!("device-{part}"));
-        FormControl { class, ..FormControl::new(&kind.field(part), label, values) }.marked(l10n, mistakes)
+    let field = |part: &str, class, field_kind| {
+        Field::new(kind.field(part), l10n.tr(&format!("device-{part}")), field_kind).optional().class(class)
     };
     let none = l10n.find(&format!("device-{name}-none")).unwrap_or_else(|| l10n.tr("device-none"));
     let ways = [NETWORK, CABLE, SIMULATED].into_iter().filter(|way| kind != DeviceKind::Scanner || *way != SIMULATED);
     let ways = ways.map(|way| choice(way, l10n.tr(&format!("device-line-{way}"))));
-    let line = control("line", "device-line").among([choice("", none)].into_iter().chain(ways));
-    let hint = if kind == DeviceKind::Printer { "device-printer-hint" } else { "device-address-hint" };
-    let address = control("address", "if-wired").hint(l10n.tr(hint));
-    let speeds = SPEEDS.map(|speed| choice(speed, speed.replace("&frame=", ", ").to_uppercase()));
-    let speed = control("speed", "if-cable").among(speeds);
+    let ways = Vec::from_iter([choice("", none)].into_iter().chain(ways));
 
-    let way = line.choices.iter().find(|way| way.value == line.value).map_or("", |way| way.label.as_str());
-    let is_wired = [NETWORK, CABLE].contains(&line.value.as_str());
-    let summary = if is_wired { format!("{way}, {}", address.value) } else { way.to_owned() };
-    let mut controls = vec![line, address, speed];
+    let line = form.value(&kind.field("line"));
+    let way = ways.iter().find(|way| way.value == line).map_or("", |way| way.label.as_str());
+    let is_wired = [NETWORK, CABLE].contains(&line);
+    let summary = if is_wired { format!("{way}, {}", form.value(&kind.field("address"))) } else { way.to_owned() };
+
+    let hint = if kind == DeviceKind::Printer { "device-printer-hint" } else { "device-address-hint" };
+    let speeds = SPEEDS.map(|speed| choice(speed, speed.replace("&frame=", ", ").to_uppercase()));
+    let mut fields = vec![
+        field("line", "device-line", FieldKind::Choice(ways)),
+        field("address", "if-wired", FieldKind::Text).help(l10n.tr(hint)),
+        field("speed", "if-cable", FieldKind::Choice(speeds.into())),
+    ];
     let protocols = Vec::from_iter(ports.protocols(kind).iter().map(|protocol| protocol.name));
     if let [usual, _, ..] = &protocols[..] {
-        let mut protocol = control("protocol", "if-present");
-        if protocol.value == *usual {
-            protocol.value.clear();
+        if form.value(&kind.field("protocol")) == *usual {
+            form.set(&kind.field("protocol"), "");
         }
         let offer = |name: &&str| {
             let label = l10n.find(&format!("protocol-{name}")).unwrap_or_else(|| (*name).to_owned());
             choice(if name == usual { "" } else { name }, label)
         };
-        controls.push(protocol.among(protocols.iter().map(offer)));
+        fields.push(field("protocol", "if-present", FieldKind::Choice(protocols.iter().map(offer).collect())));
     }
-    let chosen = protocol_of(ports, kind, text(values, &kind.field("protocol")));
-    for option in chosen.iter().flat_map(|chosen| &chosen.options).filter(|option| !option.is_secret) {
-        let control = FormControl::new(&kind.field(option.name), option_label(l10n, option), values);
-        controls.push(option_control(l10n, option, control.marked(l10n, mistakes)));
-    }
-    let is_open = kind == DeviceKind::Printer || controls.iter().any(|control| control.error.is_some());
-    DeviceFold { kind, title: l10n.tr(&format!("device-{name}")), summary, note: None, is_open, controls }
+    let chosen = protocol_of(ports, kind, form.value(&kind.field("protocol")));
+    let options = chosen.iter().flat_map(|chosen| &chosen.options).filter(|option| !option.is_secret);
+    fields.extend(options.map(|option| option_field(&l10n, kind, option)));
+    let is_open = kind == DeviceKind::Printer || fields.iter().any(|field| form.error_of(&field.name).is_some());
+    DeviceFold { kind, title: l10n.tr(&format!("device-{name}")), summary, note: None, is_open, fields }
 }
 
-fn option_control(l10n: &Localizer, option: &DeviceOption, control: FormControl) -> FormControl {
+fn option_field(l10n: &Localizer, device: DeviceKind, option: &DeviceOption) -> Field {
     let name = option.name.replace('_', "-");
     let offer =
         |(at, value): (usize, &&str)| choice(if at == 0 { "" } else { value }, l10n.tr(&format!("{name}-{value}")));
+    let kind = match option.choices {
+        [] if option.is_multiline => FieldKind::Area,
+        [] => FieldKind::Text,
+        choices => FieldKind::Choice(choices.iter().enumerate().map(offer).collect()),
+    };
     let is_optional = !option.is_required && option.choices.is_empty();
-    FormControl {
-        class: "if-wired",
-        is_multiline: option.is_multiline,
-        aside: if is_optional { l10n.tr("device-optional") } else { String::new() },
-        hint: l10n.find(&format!("option-{name}-hint")).unwrap_or_default(),
-        ..control.among(option.choices.iter().enumerate().map(offer))
-    }
+    Field::new(device.field(option.name), option_label(l10n, option), kind)
+        .optional()
+        .class("if-wired")
+        .aside(if is_optional { l10n.tr("form-optional") } else { String::new() })
+        .help(l10n.find(&format!("option-{name}-hint")).unwrap_or_default())
 }

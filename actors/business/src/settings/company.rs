@@ -10,33 +10,28 @@ use domain::zone::Zone;
 use domain::{require, validation_error};
 use messages::v1::business::{Business, Safeguards, StoreRecord};
 use messages::v1::licence::Product;
+use serde::{Deserialize, Serialize};
 use web::authentication::Principal;
 use web::body::{FormBody, Json};
-use web::forms::{Choice, FormData, choice};
+use web::forms::lenient::Lenient;
+use web::forms::{Choice, Field, FieldKind, FormError, FormState, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::redirect;
 use web::rights::ViewStores;
 use web::routes::api::{JsonResponse, JsonResult};
-use web::texts::{Language, Localizer};
+use web::texts::Localizer;
 
-use super::form::{FormError, FormState};
 use super::{BusinessSettings, OwnerPage, PageQuery, preview};
 use crate::checks::check_business;
-use crate::controls::FormControl;
 use crate::day_end;
 use crate::registering::zone::machine_zone;
 
 pub(crate) const PATH: &str = "/settings/business";
 pub(crate) const API: &str = "/api/v1/business";
 /// The button that fills the form from the country that was chosen.
-pub(crate) const CHOOSE_COUNTRY: &str = "country";
-/// The hidden field with the country from which the form was last filled.
+const CHOOSE_COUNTRY: &str = "country";
 const FILLED_FROM: &str = "filled_from";
-/// The hidden field with the zone about which the owner has been warned.
-const CONFIRMED_ZONE: &str = "confirmed_zone";
-/// The hidden field in which the page's script reports the zone of the owner's computer.
-const BROWSER_ZONE: &str = "browser_zone";
 const NAMED_STORES_MAX: usize = 10;
 
 /// The kinds of business, in the order in which they are offered.
@@ -61,92 +56,115 @@ impl ProductChoice {
     }
 }
 
-/// The fields of a business within a form.
-impl FormState {
-    pub(crate) fn country(&self) -> Option<&'static Country> {
-        Country::with_code(self.value("country"))
-    }
+/// Set-up and the example receipt read these fields too.
+#[derive(Default, Serialize, Deserialize)]
+pub(crate) struct BusinessForm {
+    name: String,
+    pub(crate) country: String,
+    /// The currency, the zone and the language were last filled in for this country.
+    filled_from: String,
+    currency: String,
+    zone: String,
+    /// The owner has been warned about this zone.
+    confirmed_zone: String,
+    /// The page's script reports the zone of the owner's computer here.
+    browser_zone: String,
+    language: String,
+    product: String,
+    pub(crate) address: String,
+    tax_number: String,
+    day_end_hour: String,
+    /// Set-up asks for the business and its first store in one form.
+    pub(crate) is_first_store: bool,
+}
 
-    /// Fills the fields from the record. Without one it suggests the country that this machine's zone is in.
-    pub(crate) fn fill_business(&mut self, business: Option<&Business>) {
-        let Some(business) = business else {
+/// If the owner has just chosen a country, this fills the form from it and returns true.
+pub(crate) fn follow_new_country(form: &mut FormState) -> bool {
+    let typed: BusinessForm = form.read();
+    let is_new = form.action() == CHOOSE_COUNTRY || (form.has(FILLED_FROM) && typed.filled_from != typed.country);
+    if is_new {
+        form.fill(&typed.filled_from_country());
+    }
+    is_new
+}
+
+pub(crate) fn country_options(l10n: &Localizer) -> Vec<Choice> {
+    let option = |country: &Country| {
+        choice(&country.code, country.names.in_language(l10n.language().code()).unwrap_or_default())
+    };
+    let mut options: Vec<Choice> = Country::all().iter().map(option).collect();
+    // The last file is the one for all other countries, and it stays last.
+    if let Some((_, named)) = options.split_last_mut() {
+        named.sort_by(|first, second| first.label.cmp(&second.label));
+    }
+    options
+}
+
+impl BusinessForm {
+    /// Without a record it suggests the country that this machine's zone is in.
+    pub(crate) fn of(business: Option<&Business>) -> BusinessForm {
+        let Some(business) = business.cloned() else {
             let zone = machine_zone();
             let country = Country::all().iter().find(|country| zone.iter().any(|zone| country.zones.contains(zone)));
-            self.set("country", country.map_or("", |country| &country.code));
-            self.set("product", Product::Store.name());
-            self.fill_from_country();
-            return;
+            let country = country.map(|country| country.code.clone()).unwrap_or_default();
+            let product = Product::Store.name().to_owned();
+            return BusinessForm { country, product, ..BusinessForm::default() }.filled_from_country();
         };
-        self.set("name", &business.name);
-        self.set("country", &business.country);
-        self.set(FILLED_FROM, &business.country);
-        self.set("currency", &business.currency);
-        self.set("zone", business.zone.name());
-        self.set("language", &business.language);
-        self.set("product", business.product.name());
-        self.set("address", &business.address);
-        self.set("tax_number", &business.tax_number);
-        self.set(day_end::FIELD, day_end::value(business.day_end_hour));
+        BusinessForm {
+            name: business.name,
+            filled_from: business.country.clone(),
+            country: business.country,
+            currency: business.currency,
+            zone: business.zone.name().to_owned(),
+            language: business.language,
+            product: business.product.name().to_owned(),
+            address: business.address,
+            tax_number: business.tax_number,
+            day_end_hour: day_end::value(business.day_end_hour),
+            ..BusinessForm::default()
+        }
     }
 
-    /// Whether the owner has chosen a country whose currency and zones the form does not show yet.
-    pub(crate) fn has_new_country(&self) -> bool {
-        self.action() == CHOOSE_COUNTRY || (self.has(FILLED_FROM) && self.value(FILLED_FROM) != self.value("country"))
+    pub(crate) fn country(&self) -> Option<&'static Country> {
+        Country::with_code(&self.country)
     }
 
-    pub(crate) fn fill_from_country(&mut self) {
-        self.set(FILLED_FROM, self.value("country").to_owned());
-        let Some(country) = self.country() else { return };
+    fn filled_from_country(self) -> BusinessForm {
+        let filled_from = self.country.clone();
+        let Some(country) = self.country() else { return BusinessForm { filled_from, ..self } };
         let is_local = |zone: &Zone| country.zones.contains(zone) || country.zones.is_empty();
-        let browser_zone = self.value(BROWSER_ZONE).parse().ok();
-        let zone =
-            browser_zone.into_iter().chain(machine_zone()).find(is_local).or_else(|| country.zones.first().cloned());
-        self.set("zone", zone.as_ref().map_or("", Zone::name));
+        let mut nearby = self.browser_zone.parse().ok().into_iter().chain(machine_zone());
+        let zone = nearby.find(is_local).or_else(|| country.zones.first().cloned());
+        let zone = zone.as_ref().map_or("", Zone::name).to_owned();
         // Where a country's file lists many currencies, none of them is a fair guess.
-        self.set("currency", if let [only] = &country.currencies[..] { &only.code } else { "" });
-        self.set("language", &country.language);
+        let currency = if let [only] = &country.currencies[..] { only.code.clone() } else { String::new() };
+        BusinessForm { filled_from, zone, currency, language: country.language.clone(), ..self }
     }
 
-    pub(crate) fn read_business(&self) -> Result<Business, ValidationError> {
+    pub(crate) fn business(&self) -> Result<Business, ValidationError> {
         require!(self.country().is_some(), "country", "bad-not-chosen");
-        require!(!self.value("currency").is_empty(), "currency", "bad-not-chosen");
-        require!(!self.value("zone").is_empty(), "zone", "bad-not-chosen");
+        require!(!self.currency.is_empty(), "currency", "bad-not-chosen");
+        require!(!self.zone.is_empty(), "zone", "bad-not-chosen");
 
-        let zone = self
-            .value("zone")
-            .parse()
-            .map_err(|_| validation_error!("zone", "bad-zone", given = self.value("zone")))?;
-        let kind = KINDS.iter().find(|kind| kind.product.name() == self.value("product"));
+        let kind = KINDS.iter().find(|kind| kind.product.name() == self.product);
         Ok(Business {
-            name: self.value("name").to_owned(),
-            country: self.value("country").to_owned(),
-            currency: self.value("currency").to_owned(),
-            zone,
-            language: self.value("language").to_owned(),
+            name: self.name.clone(),
+            country: self.country.clone(),
+            currency: self.currency.clone(),
+            zone: self.zone.parse().map_err(|_| validation_error!("zone", "bad-zone", given = self.zone))?,
+            language: self.language.clone(),
             product: kind.ok_or_else(|| validation_error!("product", "bad-not-chosen"))?.product,
-            address: self.value("address").to_owned(),
-            tax_number: self.value("tax_number").to_owned(),
-            day_end_hour: day_end::read(self.value(day_end::FIELD))?,
+            address: self.address.clone(),
+            tax_number: self.tax_number.clone(),
+            day_end_hour: day_end::read(&self.day_end_hour)?,
             is_setup_pending: false,
         })
     }
 
-    pub(crate) fn country_options(&self) -> Vec<Choice> {
-        let option = |country: &Country| {
-            choice(&country.code, country.names.in_language(self.l10n.language().code()).unwrap_or_default())
-        };
-        let mut options: Vec<Choice> = Country::all().iter().map(option).collect();
-        // The last file is the one for all other countries, and it stays last.
-        if let Some((_, named)) = options.split_last_mut() {
-            named.sort_by(|first, second| first.label.cmp(&second.label));
-        }
-        options
-    }
-
-    pub(crate) fn currency_options(&self) -> Vec<Choice> {
+    pub(crate) fn currency_options(&self, l10n: &Localizer) -> Vec<Choice> {
         let currencies = self.country().into_iter().flat_map(|country| &country.currencies);
         let options = currencies.map(|currency| {
-            let name = currency.names.in_language(self.l10n.language().code()).unwrap_or(&currency.code);
+            let name = currency.names.in_language(l10n.language().code()).unwrap_or(&currency.code);
             let label = if name == currency.symbol { name.to_owned() } else { format!("{name} ({})", currency.symbol) };
             choice(&currency.code, label)
         });
@@ -161,23 +179,19 @@ impl FormState {
         own.iter().map(by_city).chain(others.map(|name| choice(&name, name.replace('_', " ")))).collect()
     }
 
-    pub(crate) fn language_options(&self) -> Vec<Choice> {
-        Language::ALL.into_iter().map(|language| choice(language.code(), language.name())).collect()
-    }
-
     /// Until an hour is chosen, the list also offers the rule of earlier releases.
-    pub(crate) fn day_end_control(&self) -> FormControl {
-        let unset = self.value(day_end::FIELD).is_empty().then(|| choice("", self.l10n.tr("day-end-unset")));
-        let control = self.required_text(day_end::FIELD, "field-day-end-hour").hint(self.l10n.tr("day-end-hint"));
-        FormControl { is_required: false, ..control.among(unset.into_iter().chain(day_end::choices())) }
+    fn day_end_field(&self, form: &FormState) -> Field {
+        let unset = self.day_end_hour.is_empty().then(|| choice("", form.l10n.tr("day-end-unset")));
+        let hours = FieldKind::Choice(unset.into_iter().chain(day_end::choices()).collect());
+        form.field(day_end::FIELD, "field-day-end-hour", hours).optional().help(form.l10n.tr("day-end-hint"))
     }
 
     /// Returns what the owner must know about the country's fiscal law before trading.
-    pub(crate) fn law_warning(&self) -> Option<String> {
+    pub(crate) fn law_warning(&self, l10n: &Localizer) -> Option<String> {
         match self.country()?.fiscal_law {
             FiscalLaw::NoDevice => None,
-            FiscalLaw::DevicePartial => Some(self.l10n.tr("law-device-partial")),
-            FiscalLaw::Unknown => Some(self.l10n.tr("law-unknown")),
+            FiscalLaw::DevicePartial => Some(l10n.tr("law-device-partial")),
+            FiscalLaw::Unknown => Some(l10n.tr("law-unknown")),
         }
     }
 }
@@ -231,47 +245,57 @@ impl BusinessSettings {
 #[template(path = "settings_business.html")]
 struct CompanyTemplate<'a> {
     form: &'a FormState,
+    business: BusinessForm,
     is_saved: bool,
     preview: String,
 }
 
 async fn render(page: &OwnerPage, form: &FormState, is_saved: bool) -> HttpResult {
-    let body = CompanyTemplate { form, is_saved, preview: preview::html(page, &page.site, form).await? };
+    let body = CompanyTemplate {
+        form,
+        business: form.read(),
+        is_saved,
+        preview: preview::html(page, &page.site, form).await?,
+    };
     Ok(form.with_status(page.render_console(&page.tr("business-title"), PATH, None, &body)?))
 }
 
 pub(super) async fn page(page: OwnerPage, query: Query<PageQuery>) -> HttpResult {
     let directory = page.records.directory();
-    let mut form = FormState::new(page.l10n, FormData::new());
-    form.fill_business(directory.business.as_ref());
-    form.stamp(&directory.business);
+    let mut form = FormState::of(page.l10n, &BusinessForm::of(directory.business.as_ref()));
+    form.stamp_digest(&directory.business);
     render(&page, &form, query.saved).await
 }
 
-pub(super) async fn save(page: OwnerPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    let mut form = FormState::new(page.l10n, sent);
-    if form.has_new_country() {
-        form.fill_from_country();
+pub(super) async fn save(page: OwnerPage, FormBody(sent): FormBody<Lenient<BusinessForm>>) -> HttpResult {
+    let Lenient { value: typed, pairs } = sent;
+    let mut form = FormState::new(page.l10n, pairs);
+    if follow_new_country(&mut form) {
         return render(&page, &form, false).await;
     }
 
     let saving = async {
-        form.require_fresh(&page.records.directory().business)?;
-        let business = form.read_business()?;
-        confirm_zone(&page, &mut form, &business.zone).await?;
+        form.require_unchanged(&page.records.directory().business)?;
+        let business = typed.business()?;
+        confirm_zone(&page, &mut form, typed, &business.zone).await?;
         save_as_owner(&page, business).await
     };
     match saving.await {
         Ok(()) => Ok(redirect(&format!("{PATH}?saved=true"))),
-        Err(error) => render(&page, &FormState { error: Some(error), ..form }, false).await,
+        Err(error) => render(&page, &form.refused(error), false).await,
     }
 }
 
 /// The first record of a business gives its zone to every store that has none. Refuses once if that would move the
 /// clocks of stores that have traded.
-async fn confirm_zone(page: &OwnerPage, form: &mut FormState, zone: &Zone) -> Result<(), FormError> {
+async fn confirm_zone(
+    page: &OwnerPage,
+    form: &mut FormState,
+    typed: BusinessForm,
+    zone: &Zone,
+) -> Result<(), FormError> {
     let directory = page.records.directory();
-    if directory.business.is_some() || form.value(CONFIRMED_ZONE) == zone.name() {
+    if directory.business.is_some() || typed.confirmed_zone == zone.name() {
         return Ok(());
     }
 
@@ -289,7 +313,7 @@ async fn confirm_zone(page: &OwnerPage, form: &mut FormState, zone: &Zone) -> Re
         names.truncate(NAMED_STORES_MAX);
         names.push("…");
     }
-    form.set(CONFIRMED_ZONE, zone.name());
+    form.fill(&BusinessForm { confirmed_zone: zone.name().to_owned(), ..typed });
     Err(validation_error!("zone", "bad-zone-differs", stores = names.join(", ")).into())
 }
 
@@ -313,12 +337,6 @@ pub(super) async fn show_json(page: Page<ViewStores, BusinessSettings>) -> JsonR
 }
 
 pub(super) async fn put_json(page: OwnerPage, Json(business): Json<Business>) -> JsonResult<Business> {
-    match save_as_owner(&page, business).await {
-        Ok(()) => stored_json(&page),
-        Err(FormError::Refused(refusal)) => Err(refusal.into()),
-        Err(FormError::Field(invalid)) => {
-            let why = web::forms::explain(&page.l10n, &invalid);
-            Err(HttpError::against_rules(format!("{}: {why}", invalid.field)).into())
-        }
-    }
+    save_as_owner(&page, business).await.map_err(|error| error.for_program(&page.l10n))?;
+    stored_json(&page)
 }

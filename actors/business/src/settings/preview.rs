@@ -7,13 +7,15 @@ use domain::ids::StoreId;
 use domain::vat::VatRate;
 use messages::v1::business::{Directory, StoreRecord};
 use web::body::FormBody;
-use web::forms::FormData;
+use web::forms::FormState;
+use web::forms::lenient::Lenient;
 use web::http_error::{HttpError, HttpResult};
 use web::site::Site;
 use web::texts::Localizer;
 
-use super::form::FormState;
+use super::company::BusinessForm;
 use super::ports::{ExampleReceipt, PaperLine};
+use super::receipt::ReceiptForm;
 use super::tax_form::TaxForm;
 use super::{BusinessSettings, OwnerPage, company, defaults, logo};
 
@@ -27,8 +29,8 @@ struct PreviewTemplate<'a> {
     lines: Vec<PaperLine>,
 }
 
-pub(super) async fn fragment(page: OwnerPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    let preview = html(&page, &page.site, &FormState::new(page.l10n, sent)).await?;
+pub(super) async fn fragment(page: OwnerPage, FormBody(sent): FormBody<Lenient<BusinessForm>>) -> HttpResult {
+    let preview = html(&page, &page.site, &FormState::new(page.l10n, sent.pairs)).await?;
     Ok(HttpResponse::Ok().insert_header(ContentType::html()).body(preview))
 }
 
@@ -43,8 +45,11 @@ pub(crate) async fn html_with_taxes(
     form: &FormState,
     typed_taxes: Option<&TaxForm>,
 ) -> Result<String, HttpError> {
-    let chosen_store = StoreId::new(form.value("store")).ok();
-    let (store, directory) = draft_directory(&settings.records.directory(), form, chosen_store.as_ref());
+    let business: BusinessForm = form.read();
+    let receipt: ReceiptForm = form.read();
+    let chosen_store = StoreId::new(&receipt.store).ok();
+    let (store, directory) =
+        draft_directory(&settings.records.directory(), &form.l10n, &business, chosen_store.as_ref());
     let mut profile = directory.profile(&store);
     if form.has("country") {
         // Until the form is complete, the receipt is in the language of the page.
@@ -56,14 +61,14 @@ pub(crate) async fn html_with_taxes(
         && taxes.classes.is_empty()
     {
         taxes = defaults::tax_rules(country);
-    } else if profile.country.is_none() && form.is_checked("is_first_store") {
+    } else if profile.country.is_none() && business.is_first_store {
         // No rate is known before a country is chosen.
         taxes.default_vat = VatRate::None;
     }
     let taxes = typed_taxes.and_then(|typed| typed.read(&taxes).ok()).unwrap_or(taxes);
 
     let text = settings.receipt_text(chosen_store.as_ref()).await?;
-    let text = form.read_receipt(&text).unwrap_or(text);
+    let text = receipt.text(&text).unwrap_or(text);
 
     let now = site.clock.now();
     let now = profile.zone.as_ref().map_or(now, |zone| zone.local(&now));
@@ -73,18 +78,22 @@ pub(crate) async fn html_with_taxes(
 }
 
 /// The store whose receipt is shown, and the records as they would be after saving the form.
-fn draft_directory(stored: &Directory, form: &FormState, chosen: Option<&StoreId>) -> (StoreId, Directory) {
+fn draft_directory(
+    stored: &Directory,
+    l10n: &Localizer,
+    form: &BusinessForm,
+    chosen: Option<&StoreId>,
+) -> (StoreId, Directory) {
     let is_shown = |store: &&StoreRecord| chosen.map_or(!store.is_closed, |code| store.code == *code);
     let stored_store = stored.stores.values().find(is_shown).cloned();
-    let mut business = form.read_business().ok().or_else(|| stored.business.clone());
+    let mut business = form.business().ok().or_else(|| stored.business.clone());
     if let Some(business) = business.as_mut().filter(|business| business.name.is_empty()) {
-        business.name = form.l10n.tr("preview-name");
+        business.name = l10n.tr("preview-name");
     }
     let mut store = stored_store.clone().unwrap_or_else(|| StoreRecord::new(example_store()));
-    // Set-up asks for the business and its first store in one form.
-    if stored_store.is_none() || form.is_checked("is_first_store") {
-        store.name = business.as_ref().map_or_else(|| form.l10n.tr("preview-name"), |business| business.name.clone());
-        store.address = form.value("address").to_owned();
+    if stored_store.is_none() || form.is_first_store {
+        store.name = business.as_ref().map_or_else(|| l10n.tr("preview-name"), |business| business.name.clone());
+        store.address.clone_from(&form.address);
     } else if let Some(business) = &business {
         store = company::following(&store, stored.business.as_ref(), business).unwrap_or(store);
     }

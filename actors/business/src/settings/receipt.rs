@@ -6,12 +6,13 @@ use domain::ids::StoreId;
 use domain::validation::ValidationError;
 use domain::{require, validation_error};
 use messages::v1::settings::{ReceiptText, SettingsSection};
+use serde::{Deserialize, Serialize};
 use web::body::FormBody;
-use web::forms::{Choice, FormData, choice};
+use web::forms::lenient::Lenient;
+use web::forms::{Choice, FormError, FormState, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::redirect;
 
-use super::form::{FormError, FormState};
 use super::scope::SettingsScope;
 use super::{BusinessSettings, OwnerPage, PageQuery, logo, preview};
 
@@ -28,57 +29,74 @@ struct PaperWidth {
     millimetres: u32,
 }
 
-/// The fields of a receipt within a form.
-impl FormState {
-    pub(crate) fn fill_receipt(&mut self, text: &ReceiptText) {
-        self.set("header", &text.header);
-        self.set("footer", &text.footer);
-        self.set("columns", text.columns.to_string());
-        self.set("logo", text.logo.as_ref().map(logo::to_field).unwrap_or_default());
+/// Set-up and the example receipt read these fields too.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct ReceiptForm {
+    /// It is the code of the store whose own receipt is meant, or empty.
+    pub(crate) store: String,
+    header: String,
+    footer: String,
+    /// A form without it has no fields of the receipt at all.
+    columns: Option<String>,
+    logo: String,
+    remove_logo: bool,
+}
+
+impl ReceiptForm {
+    pub(crate) fn of(store: &str, text: &ReceiptText) -> ReceiptForm {
+        ReceiptForm {
+            store: store.to_owned(),
+            header: text.header.clone(),
+            footer: text.footer.clone(),
+            columns: Some(text.columns.to_string()),
+            logo: text.logo.as_ref().map(logo::to_field).unwrap_or_default(),
+            remove_logo: false,
+        }
     }
 
-    /// `base` with the fields of this form, if it has them.
-    pub(crate) fn read_receipt(&self, base: &ReceiptText) -> Result<ReceiptText, ValidationError> {
-        if !self.has("columns") {
-            return Ok(base.clone());
-        }
-        let columns = self.value("columns").parse().ok();
-        let columns =
-            columns.filter(|columns| *columns == base.columns || PAPERS.iter().any(|paper| paper.columns == *columns));
-        let keeps_logo = !self.value("logo").is_empty() && !self.is_checked("remove_logo");
+    /// Returns `base` with the fields of this form.
+    pub(crate) fn text(&self, base: &ReceiptText) -> Result<ReceiptText, ValidationError> {
+        let Some(columns) = &self.columns else { return Ok(base.clone()) };
+        let is_offered =
+            |columns: &u32| *columns == base.columns || PAPERS.iter().any(|paper| paper.columns == *columns);
+        let keeps_logo = !self.logo.is_empty() && !self.remove_logo;
         Ok(ReceiptText {
-            header: self.read_note("header")?,
-            footer: self.read_note("footer")?,
-            columns: columns.ok_or_else(|| validation_error!("columns", "bad-not-chosen"))?,
-            logo: keeps_logo.then(|| logo::from_field(self.value("logo"))).transpose()?,
+            header: read_note("header", &self.header)?,
+            footer: read_note("footer", &self.footer)?,
+            columns: columns
+                .parse()
+                .ok()
+                .filter(is_offered)
+                .ok_or_else(|| validation_error!("columns", "bad-not-chosen"))?,
+            logo: keeps_logo.then(|| logo::from_field(&self.logo)).transpose()?,
             ..base.clone()
         })
     }
+}
 
-    fn read_note(&self, name: &str) -> Result<String, ValidationError> {
-        let lines: Vec<&str> = self.value(name).lines().map(str::trim).collect();
-        require!(lines.len() <= ReceiptText::NOTE_LINES_MAX, name, "bad-note-lines", max = ReceiptText::NOTE_LINES_MAX);
-        require!(!lines.iter().any(|line| line.contains(char::is_control)), name, "bad-control");
-        let note = lines.join("\n");
-        let max = ReceiptText::NOTE_CHARS_MAX;
-        require!(note.chars().count() <= max, name, "bad-length", max = max);
-        Ok(note)
-    }
+fn read_note(name: &str, typed: &str) -> Result<String, ValidationError> {
+    let lines: Vec<&str> = typed.lines().map(str::trim).collect();
+    require!(lines.len() <= ReceiptText::NOTE_LINES_MAX, name, "bad-note-lines", max = ReceiptText::NOTE_LINES_MAX);
+    require!(!lines.iter().any(|line| line.contains(char::is_control)), name, "bad-control");
+    let note = lines.join("\n");
+    let max = ReceiptText::NOTE_CHARS_MAX;
+    require!(note.chars().count() <= max, name, "bad-length", max = max);
+    Ok(note)
+}
 
-    /// The usual papers, and the present width if the till settings name another.
-    pub(crate) fn paper_options(&self) -> Vec<Choice> {
-        let option = |paper: &PaperWidth| {
-            let sizes = [("millimetres", paper.millimetres.into()), ("columns", paper.columns.into())];
-            choice(paper.columns.to_string(), self.l10n.tr_with("receipt-paper-roll", sizes))
-        };
-        let mut options: Vec<Choice> = PAPERS.iter().map(option).collect();
-        let present = self.value("columns");
-        if options.iter().all(|option| option.value != present) {
-            let label = self.l10n.tr_with("receipt-paper-other", [("columns", present.into())]);
-            options.push(choice(present, label));
-        }
-        options
+/// The usual papers, and the present width if the till settings name another.
+pub(crate) fn paper_options(form: &FormState) -> Vec<Choice> {
+    let option = |paper: &PaperWidth| {
+        let sizes = [("millimetres", paper.millimetres.into()), ("columns", paper.columns.into())];
+        choice(paper.columns.to_string(), form.l10n.tr_with("receipt-paper-roll", sizes))
+    };
+    let mut options: Vec<Choice> = PAPERS.iter().map(option).collect();
+    let present = form.read::<ReceiptForm>().columns.unwrap_or_default();
+    if options.iter().all(|option| option.value != present) {
+        let label = form.l10n.tr_with("receipt-paper-other", [("columns", present.as_str().into())]);
+        options.push(choice(present, label));
     }
+    options
 }
 
 impl BusinessSettings {
@@ -113,26 +131,25 @@ async fn render(page: &OwnerPage, form: &FormState, scope: &SettingsScope, is_sa
 pub(super) async fn page(page: OwnerPage, query: Query<PageQuery>) -> HttpResult {
     let scope = SettingsScope::read::<ReceiptText>(&page, PATH, &query.store).await?;
     let text = page.receipt_text(scope.store.as_ref()).await?;
-    let mut form = FormState::new(page.l10n, vec![("store".to_owned(), query.store.clone())]);
-    form.fill_receipt(&text);
-    form.stamp(&text);
+    let mut form = FormState::of(page.l10n, &ReceiptForm::of(&query.store, &text));
+    form.stamp_digest(&text);
     render(&page, &form, &scope, query.saved).await
 }
 
-pub(super) async fn save(page: OwnerPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    let mut form = FormState::new(page.l10n, sent);
-    let scope = SettingsScope::read::<ReceiptText>(&page, PATH, form.value("store")).await?;
+pub(super) async fn save(page: OwnerPage, FormBody(sent): FormBody<Lenient<ReceiptForm>>) -> HttpResult {
+    let scope = SettingsScope::read::<ReceiptText>(&page, PATH, &sent.store).await?;
+    let mut form = FormState::new(page.l10n, sent.pairs);
     match publish(&page, &mut form, scope.store.as_ref()).await {
         Ok(()) => Ok(redirect(&scope.saved_address())),
-        Err(error) => render(&page, &FormState { error: Some(error), ..form }, &scope, false).await,
+        Err(error) => render(&page, &form.refused(error), &scope, false).await,
     }
 }
 
 async fn publish(page: &OwnerPage, form: &mut FormState, store: Option<&StoreId>) -> Result<(), FormError> {
     let stored = page.receipt_text(store).await?;
-    form.require_fresh(&stored)?;
+    form.require_unchanged(&stored)?;
     if store.is_some() && form.action() == SettingsScope::RESET {
         return Ok(page.tills.put_section(&page.principal, ReceiptText::NAME, store, None).await?);
     }
-    Ok(page.put_section(&page.principal, store, &form.read_receipt(&stored)?).await?)
+    Ok(page.put_section(&page.principal, store, &form.read::<ReceiptForm>().text(&stored)?).await?)
 }

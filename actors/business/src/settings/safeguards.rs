@@ -4,7 +4,8 @@ use actix_web::web::Query;
 use messages::v1::business::Safeguards;
 use serde_json::json;
 use web::body::{FormBody, Json};
-use web::forms::{self, Field, FieldKind, Form, FormData, button};
+use web::forms::lenient::{ActionForm, EditAction};
+use web::forms::{self, Field, FieldKind, Form, button};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::routes::api::{JsonResponse, JsonResult};
@@ -43,11 +44,11 @@ pub(super) async fn page(page: OwnerPage, query: Query<PageQuery>) -> HttpResult
     render(&page, Flash::done(query.saved.then(|| page.tr("safeguards-saved"))))
 }
 
-pub(super) async fn save(page: OwnerPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    if let Some(stale) = form(&page).stale(&page.l10n, &sent) {
+pub(super) async fn save(page: OwnerPage, FormBody(sent): FormBody<ActionForm<EditAction>>) -> HttpResult {
+    if let Some(stale) = form(&page).stale(&page.l10n, &sent.pairs) {
         return render(&page, stale);
     }
-    let chosen = forms::read_struct(&page.l10n, &fields(&page), &sent)?;
+    let chosen = forms::read_struct(&page.l10n, &fields(&page), &sent.pairs)?;
     page.records.put_safeguards(&page.principal.name, chosen).await.map_err(HttpError::internal)?;
     Ok(redirect(&format!("{PATH}?saved=true")))
 }

@@ -7,9 +7,7 @@ use domain::validation::{ValidationError, check_text};
 use domain::validation_error;
 use domain::vat::VatRate;
 use messages::v1::settings::TaxRules;
-use web::forms::{self, FormData};
-
-use super::form::FormState;
+use web::forms::FormState;
 
 /// A form with more rows than this was not drawn by us. The publisher enforces the real limits.
 const ROWS_MAX: usize = 100;
@@ -68,7 +66,7 @@ impl TaxForm {
         let class_row = |index: usize| ClassRow {
             id: form.value(&format!("class-{index}-id")).to_owned(),
             name: form.value(&format!("class-{index}-name")).to_owned(),
-            taxes: tax_rows(&form.values, index),
+            taxes: tax_rows(form, index),
         };
         let indexes = (0..ROWS_MAX).take_while(|index| form.has(&format!("class-{index}-name")));
         let classes: Vec<ClassRow> = indexes.map(class_row).collect();
@@ -137,17 +135,13 @@ impl TaxForm {
     }
 }
 
-fn tax_rows(sent: &FormData, class: usize) -> Vec<TaxFormRow> {
+fn tax_rows(form: &FormState, class: usize) -> Vec<TaxFormRow> {
     let field = |index: usize, part: &str| format!("class-{class}-tax-{index}-{part}");
-    let is_sent = |index: &usize| {
-        let rate_field = field(*index, "rate");
-        sent.iter().any(|(name, _)| *name == rate_field)
-    };
     let row = |index: usize| TaxFormRow {
-        name: forms::text(sent, &field(index, "name")).to_owned(),
-        rate: forms::text(sent, &field(index, "rate")).to_owned(),
+        name: form.value(&field(index, "name")).to_owned(),
+        rate: form.value(&field(index, "rate")).to_owned(),
     };
-    (0..ROWS_MAX).take_while(is_sent).map(row).collect()
+    (0..ROWS_MAX).take_while(|index| form.has(&field(*index, "rate"))).map(row).collect()
 }
 
 fn read_taxes(class: usize, rows: &[TaxFormRow]) -> Result<Vec<Tax>, ValidationError> {

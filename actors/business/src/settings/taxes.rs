@@ -6,18 +6,25 @@ use domain::ids::StoreId;
 use domain::tax::TaxClassId;
 use messages::v1::settings::{SettingsSection, TaxRules};
 use program::taxes::rules_at_store;
+use serde::{Deserialize, Serialize};
 use web::body::FormBody;
-use web::forms::FormData;
+use web::forms::lenient::Lenient;
+use web::forms::{FormError, FormState};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::redirect;
 
-use super::form::{FormError, FormState};
 use super::scope::SettingsScope;
 use super::tax_form::TaxForm;
 use super::{BusinessSettings, OwnerPage, PageQuery, defaults, preview};
 
 pub(crate) const PATH: &str = "/settings/taxes";
 const NAMED_STORES_MAX: u64 = 10;
+
+/// [`TaxForm`] reads the numbered fields of the classes.
+#[derive(Serialize, Deserialize)]
+pub(super) struct TaxesScope {
+    store: String,
+}
 
 #[derive(Template)]
 #[template(path = "settings_taxes.html")]
@@ -88,8 +95,8 @@ pub(super) async fn page(page: OwnerPage, query: Query<PageQuery>) -> HttpResult
         return Ok(redirect(PATH));
     }
 
-    let mut form = FormState::new(page.l10n, vec![("store".to_owned(), query.store.clone())]);
-    form.stamp(&rules);
+    let mut form = FormState::of(page.l10n, &TaxesScope { store: query.store.clone() });
+    form.stamp_digest(&rules);
     let country = page.records.directory().country();
     let mut taxes = match country {
         Some(country) if rules.classes.is_empty() => {
@@ -101,9 +108,9 @@ pub(super) async fn page(page: OwnerPage, query: Query<PageQuery>) -> HttpResult
     render(&page, &form, &taxes, &scope, query.saved).await
 }
 
-pub(super) async fn save(page: OwnerPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    let mut form = FormState::new(page.l10n, sent);
-    let scope = SettingsScope::read::<TaxRules>(&page, PATH, form.value("store")).await?;
+pub(super) async fn save(page: OwnerPage, FormBody(sent): FormBody<Lenient<TaxesScope>>) -> HttpResult {
+    let scope = SettingsScope::read::<TaxRules>(&page, PATH, &sent.store).await?;
+    let mut form = FormState::new(page.l10n, sent.pairs);
     let mut taxes = TaxForm::sent(&form).ok_or_else(|| HttpError::bad_request(page.tr("taxes-none-sent")))?;
     if taxes.press(form.action()) {
         return render(&page, &form, &taxes, &scope, false).await;
@@ -114,7 +121,7 @@ pub(super) async fn save(page: OwnerPage, FormBody(sent): FormBody<FormData>) ->
             if matches!(error, FormError::Refused(_)) {
                 taxes.bring_back(&page.tax_rules(scope.store.as_ref()).await?);
             }
-            render(&page, &FormState { error: Some(error), ..form }, &taxes, &scope, false).await
+            render(&page, &form.refused(error), &taxes, &scope, false).await
         }
     }
 }
@@ -126,7 +133,7 @@ async fn publish(
     store: Option<&StoreId>,
 ) -> Result<(), FormError> {
     let stored = page.tax_rules(store).await?;
-    form.require_fresh(&stored)?;
+    form.require_unchanged(&stored)?;
     if store.is_some() && form.action() == SettingsScope::RESET {
         return Ok(page.tills.put_section(&page.principal, TaxRules::NAME, store, None).await?);
     }

@@ -3,14 +3,15 @@
 use askama::Template;
 use domain::require;
 use domain::validation::{ValidationError, check_text};
+use serde::{Deserialize, Serialize};
 use web::body::FormBody;
-use web::forms::FormData;
+use web::forms::lenient::Lenient;
+use web::forms::{Field, FieldKind, FormError, FormState};
 use web::http_error::HttpResult;
 use web::page_layout::redirect;
 
 use super::{SetupPage, SetupStep, back_to_start, render_step};
 use crate::checks::NAME_CHARS_MAX;
-use crate::settings::form::{FormError, FormState};
 use crate::settings::ports::NewCashier;
 
 const FIRST_NUMBER: &str = "1";
@@ -21,13 +22,20 @@ const PIN_DIGITS: std::ops::RangeInclusive<usize> = 4..=12;
 struct CashierStepTemplate<'a> {
     form: &'a FormState,
     help: String,
-    pin_help: String,
+    pin: Field,
+}
+
+#[derive(Serialize, Deserialize)]
+pub(super) struct FirstCashierForm {
+    cashier: String,
+    pin: String,
 }
 
 fn render(page: &SetupPage, form: &FormState, number: &str) -> HttpResult {
     let help = page.l10n.tr_with("setup-cashier-help", [("number", number.into())]);
     let pin_help = page.l10n.tr_with("setup-cashier-pin-help", [("min", (*PIN_DIGITS.start()).into())]);
-    let body = CashierStepTemplate { form, help, pin_help };
+    let pin = form.field("pin", "setup-cashier-pin", FieldKind::Password).aside(pin_help).autocomplete("new-password");
+    let body = CashierStepTemplate { form, help, pin };
     Ok(form.with_status(render_step(&page.l10n, Some(&page.principal.name), Some(SetupStep::Cashier), &body)?))
 }
 
@@ -37,31 +45,31 @@ pub(super) async fn page(page: SetupPage) -> HttpResult {
     }
     let stored = page.settings.tills.first_cashier().await?;
     let name = stored.as_ref().map_or(&page.principal.name, |cashier| &cashier.name);
-    let form = FormState::new(page.l10n, vec![("cashier".to_owned(), name.clone())]);
+    let form = FormState::of(page.l10n, &FirstCashierForm { cashier: name.clone(), pin: String::new() });
     render(&page, &form, stored.as_ref().map_or(FIRST_NUMBER, |cashier| &cashier.number.0))
 }
 
-fn read_cashier(form: &FormState, number: &str) -> Result<NewCashier, ValidationError> {
-    let pin = form.value("pin");
-    check_text("cashier", form.value("cashier"), NAME_CHARS_MAX)?;
+fn read_cashier(form: FirstCashierForm, number: &str) -> Result<NewCashier, ValidationError> {
+    let FirstCashierForm { cashier: name, pin } = form;
+    check_text("cashier", &name, NAME_CHARS_MAX)?;
     let is_pin = PIN_DIGITS.contains(&pin.len()) && pin.bytes().all(|byte| byte.is_ascii_digit());
     require!(is_pin, "pin", "bad-first-pin", min = PIN_DIGITS.start(), max = PIN_DIGITS.end());
-    Ok(NewCashier { number: number.to_owned(), name: form.value("cashier").to_owned(), pin: pin.to_owned() })
+    Ok(NewCashier { number: number.to_owned(), name, pin })
 }
 
-pub(super) async fn save(page: SetupPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
+pub(super) async fn save(page: SetupPage, FormBody(sent): FormBody<Lenient<FirstCashierForm>>) -> HttpResult {
     if page.pending_business().is_none() {
         return Ok(back_to_start());
     }
-    let form = FormState::new(page.l10n, sent);
+    let form = FormState::new(page.l10n, sent.pairs);
     let stored = page.settings.tills.first_cashier().await?;
     let number = stored.as_ref().map_or(FIRST_NUMBER, |cashier| &cashier.number.0);
     let saving = async {
-        let cashier = read_cashier(&form, number)?;
+        let cashier = read_cashier(sent.value, number)?;
         Ok::<(), FormError>(page.settings.tills.put_head_cashier(&page.principal, cashier).await?)
     };
     match saving.await {
         Ok(()) => Ok(redirect(SetupStep::Till.path())),
-        Err(error) => render(&page, &FormState { error: Some(error), ..form }, number),
+        Err(error) => render(&page, &form.refused(error), number),
     }
 }

@@ -9,10 +9,12 @@ use askama::Template;
 use domain::require;
 use domain::validation::{ValidationError, check_text};
 use futures_util::future::LocalBoxFuture;
+use serde::Deserialize;
 use web::address::with_query;
 use web::authentication::Authenticator;
 use web::body::FormBody;
-use web::forms::FormData;
+use web::forms::lenient::{Lenient, Untrimmed};
+use web::forms::{Field, FieldKind, FormState};
 use web::http_error::HttpResult;
 use web::page::AppState;
 use web::page_layout::redirect;
@@ -21,7 +23,6 @@ use web::texts::{Localizer, language_of};
 
 use super::{OwnerCredentials, SetupState, SetupStep, render_step};
 use crate::checks::NAME_CHARS_MAX;
-use crate::settings::form::{FormError, FormState};
 
 pub(super) const PATH: &str = "/start";
 
@@ -33,9 +34,28 @@ struct ClaimTemplate<'a> {
 }
 
 impl ClaimTemplate<'_> {
-    fn password_help(&self) -> String {
-        self.form.l10n.tr_with("claim-password-help", [("min", PASSWORD_CHARS_MIN.into())])
+    fn fields(&self) -> [Field; 3] {
+        let password = |name, label| self.form.field(name, label, FieldKind::Password).autocomplete("new-password");
+        let length = self.form.l10n.tr_with("claim-password-help", [("min", PASSWORD_CHARS_MIN.into())]);
+        [
+            self.form.field("owner", "claim-name", FieldKind::Text).autocomplete("username"),
+            password("password", "claim-password").aside(length),
+            password("repeated", "claim-repeated"),
+        ]
     }
+}
+
+#[derive(Deserialize)]
+pub(super) struct LinkKey {
+    pub(super) key: String,
+}
+
+/// Spaces at the ends of a password belong to it, as they do when signing in.
+#[derive(Deserialize)]
+struct OwnerForm {
+    owner: String,
+    password: Untrimmed,
+    repeated: Untrimmed,
 }
 
 /// Holds the query or the form of a visitor who has the link's key. Any other visitor is told that the link is dead.
@@ -49,12 +69,12 @@ impl FromRequest for LinkForm {
         let request = request.clone();
         let mut payload = payload.take();
         Box::pin(async move {
-            let values = match *request.method() {
-                Method::POST => FormBody::<FormData>::from_request(&request, &mut payload).await?.0,
-                _ => Query::<FormData>::extract(&request).await?.0,
+            let sent = match *request.method() {
+                Method::POST => FormBody::<Lenient<LinkKey>>::from_request(&request, &mut payload).await?.0,
+                _ => Query::<Lenient<LinkKey>>::extract(&request).await?.0,
             };
-            let form = FormState::new(Localizer::new(SetupState::texts(), language_of(&request)), values);
-            if !Data::<SetupState>::extract(&request).await?.first_run.is_key(form.value("key")) {
+            let form = FormState::new(Localizer::new(SetupState::texts(), language_of(&request)), sent.pairs);
+            if !Data::<SetupState>::extract(&request).await?.first_run.is_key(&sent.value.key) {
                 return Err(InternalError::from_response("the link is dead", render_dead_link(&form)?).into());
             }
             Ok(LinkForm(form))
@@ -76,18 +96,15 @@ pub(super) async fn page(LinkForm(form): LinkForm) -> HttpResult {
     render(&form)
 }
 
-fn read_owner(form: &FormState) -> Result<OwnerCredentials, ValidationError> {
-    // Spaces at the ends of a password belong to it, as they do when signing in.
-    let untrimmed = |name: &str| form.values.iter().find(|(known, _)| known == name).map_or("", |(_, text)| text);
-    let name = form.value("owner");
-    let password = untrimmed("password");
-    check_text("owner", name, NAME_CHARS_MAX)?;
+fn read_owner(form: OwnerForm) -> Result<OwnerCredentials, ValidationError> {
+    let OwnerForm { owner: name, password: Untrimmed(password), repeated } = form;
+    check_text("owner", &name, NAME_CHARS_MAX)?;
     // The log of changes marks tokens by a bracket after their name.
     require!(!name.contains('('), "owner", "bad-owner-bracket");
     let is_long_enough = (PASSWORD_CHARS_MIN..=PASSWORD_CHARS_MAX).contains(&password.chars().count());
     require!(is_long_enough, "password", "bad-password", min = PASSWORD_CHARS_MIN, max = PASSWORD_CHARS_MAX);
-    require!(password == untrimmed("repeated"), "repeated", "bad-password-differs");
-    Ok(OwnerCredentials { name: name.to_owned(), password: password.to_owned() })
+    require!(password == repeated.0, "repeated", "bad-password-differs");
+    Ok(OwnerCredentials { name, password })
 }
 
 pub(super) async fn save(
@@ -96,14 +113,14 @@ pub(super) async fn save(
     authenticator: Data<Authenticator>,
     LinkForm(form): LinkForm,
 ) -> HttpResult {
-    let key = form.value("key");
-    let OwnerCredentials { name, password } = match read_owner(&form) {
+    let key = &form.read::<LinkKey>().key;
+    let OwnerCredentials { name, password } = match read_owner(form.read()) {
         Ok(owner) => owner,
-        Err(invalid) => return render(&FormState { error: Some(FormError::Field(invalid)), ..form }),
+        Err(invalid) => return render(&form.refused(invalid)),
     };
 
     if setup.first_run.is_restoring() {
-        return Ok(redirect(&with_query(super::restore::PATH, [("key", key)])));
+        return Ok(redirect(&with_query(super::restore::PATH, [("key", key.as_str())])));
     }
     if !setup.first_run.spend_key(key) {
         return render_dead_link(&form);

@@ -1,15 +1,18 @@
 //! The first step: country, kind of business, name, taxes and receipt.
 
 use askama::Template;
+use domain::country::Country;
 use domain::ids::TillId;
 use messages::v1::business::{Business, StoreRecord, TillRecord};
 use web::body::FormBody;
-use web::forms::FormData;
+use web::forms::lenient::Lenient;
+use web::forms::{FormError, FormState};
 use web::http_error::HttpResult;
 use web::page_layout::redirect;
 
 use super::{SetupPage, SetupProgress, SetupStep, back_to_start, items, render_step};
-use crate::settings::form::{FormError, FormState};
+use crate::settings::company::{BusinessForm, follow_new_country};
+use crate::settings::receipt::ReceiptForm;
 use crate::settings::tax_form::TaxForm;
 use crate::settings::{defaults, preview};
 
@@ -17,6 +20,7 @@ use crate::settings::{defaults, preview};
 #[template(path = "setup_business.html")]
 struct CompanyStepTemplate<'a> {
     form: &'a FormState,
+    business: BusinessForm,
     taxes: &'a TaxForm,
     has_fixed_classes: bool,
     preview: String,
@@ -24,38 +28,38 @@ struct CompanyStepTemplate<'a> {
 
 async fn render(page: &SetupPage, form: &FormState, taxes: &TaxForm) -> HttpResult {
     let preview = preview::html_with_taxes(&page.settings, &page.site, form, Some(taxes)).await?;
-    let body = CompanyStepTemplate { form, taxes, has_fixed_classes: false, preview };
+    let body = CompanyStepTemplate { form, business: form.read(), taxes, has_fixed_classes: false, preview };
     Ok(form.with_status(render_step(&page.l10n, Some(&page.principal.name), Some(SetupStep::Business), &body)?))
 }
 
 fn suggested_taxes(form: &FormState) -> TaxForm {
-    form.country().map(|country| TaxForm::suggesting(&defaults::tax_rules(country))).unwrap_or_default()
+    form.read::<BusinessForm>()
+        .country()
+        .map(|country| TaxForm::suggesting(&defaults::tax_rules(country)))
+        .unwrap_or_default()
 }
 
 pub(super) async fn page(page: SetupPage) -> HttpResult {
-    let mut form = FormState::new(page.l10n, vec![("is_first_store".to_owned(), "true".to_owned())]);
-    form.fill_receipt(&page.settings.receipt_text(None).await?);
-    let taxes = match page.progress() {
+    let stored = match page.progress() {
         SetupProgress::Finished(_) => return Ok(back_to_start()),
-        SetupProgress::NotBegun => {
-            form.fill_business(None);
-            suggested_taxes(&form)
-        }
-        SetupProgress::Pending(business) => {
-            form.fill_business(Some(&business));
-            TaxForm::of(&page.settings.tax_rules(None).await?)
-        }
+        SetupProgress::NotBegun => None,
+        SetupProgress::Pending(business) => Some(business),
     };
+    let mut business = BusinessForm::of(stored.as_ref());
+    business.is_first_store = true;
+    let mut form = FormState::of(page.l10n, &business);
+    form.fill(&ReceiptForm::of("", &page.settings.receipt_text(None).await?));
+    let taxes =
+        if stored.is_some() { TaxForm::of(&page.settings.tax_rules(None).await?) } else { suggested_taxes(&form) };
     render(&page, &form, &taxes).await
 }
 
-pub(super) async fn save(page: SetupPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
+pub(super) async fn save(page: SetupPage, FormBody(sent): FormBody<Lenient<BusinessForm>>) -> HttpResult {
     if matches!(page.progress(), SetupProgress::Finished(_)) {
         return Ok(back_to_start());
     }
-    let mut form = FormState::new(page.l10n, sent);
-    if form.has_new_country() {
-        form.fill_from_country();
+    let mut form = FormState::new(page.l10n, sent.pairs);
+    if follow_new_country(&mut form) {
         return render(&page, &form, &suggested_taxes(&form)).await;
     }
 
@@ -67,8 +71,9 @@ pub(super) async fn save(page: SetupPage, FormBody(sent): FormBody<FormData>) ->
         Ok(()) => Ok(redirect(SetupStep::Items.path())),
         Err(error) => {
             // The field that is at fault may be a name, which the short form hides.
-            taxes.is_expanded |= matches!(&error, FormError::Field(invalid) if invalid.field.ends_with("-name"));
-            render(&page, &FormState { error: Some(error), ..form }, &taxes).await
+            taxes.is_expanded |=
+                matches!(&error, FormError::Invalid(all) if all.iter().any(|invalid| invalid.field.ends_with("-name")));
+            render(&page, &form.refused(error), &taxes).await
         }
     }
 }
@@ -77,13 +82,13 @@ pub(super) async fn save(page: SetupPage, FormBody(sent): FormBody<FormData>) ->
 async fn publish(page: &SetupPage, form: &FormState, taxes: &TaxForm) -> Result<(), FormError> {
     let settings = &page.settings;
     let owner = &page.principal;
-    let typed = form.read_business()?;
+    let typed = form.read::<BusinessForm>().business()?;
     let business =
         Business { is_setup_pending: true, day_end_hour: Some(Business::usual_day_end(typed.product)), ..typed };
     settings.check_business(&business).await?;
-    let country_rules = form.country().map(defaults::tax_rules).unwrap_or_default();
+    let country_rules = Country::with_code(&business.country).map(defaults::tax_rules).unwrap_or_default();
     let rules = taxes.read(&country_rules)?;
-    let text = form.read_receipt(&settings.receipt_text(None).await?)?;
+    let text = form.read::<ReceiptForm>().text(&settings.receipt_text(None).await?)?;
     items::remove_outdated_samples(page, &business).await?;
     settings.require_used_classes(form, &rules).await?;
 

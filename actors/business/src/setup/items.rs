@@ -7,7 +7,7 @@ use domain::item::Item;
 use domain::word::word_of;
 use messages::v1::business::Business;
 use messages::v1::licence::Product;
-use web::forms::FormData;
+use web::forms::{FormData, FormState};
 use web::http_error::{HttpError, HttpResult};
 use web::page::AppState;
 use web::page_layout::redirect;
@@ -16,7 +16,6 @@ use web::texts::{Language, Localizer};
 use super::{
     SampleDishes, SampleTariff, SetupPage, SetupState, SetupStep, StoreSamples, back_to_start, render_step, samples,
 };
-use crate::settings::form::FormState;
 
 /// Enough to see that the names and prices have come in right.
 const ITEMS_SHOWN: usize = 12;
@@ -72,7 +71,7 @@ pub(super) async fn add_samples(page: SetupPage) -> HttpResult {
     match publish_samples(&page, &business).await {
         Ok(()) => Ok(redirect(SetupStep::Items.path())),
         Err(refusal) => {
-            let form = FormState { error: Some(refusal.into()), ..FormState::new(page.l10n, FormData::new()) };
+            let form = FormState::new(page.l10n, FormData::new()).refused(refusal);
             render(&page, &business, &form).await
         }
     }

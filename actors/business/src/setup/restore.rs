@@ -8,19 +8,18 @@ use chrono::NaiveDateTime;
 use domain::validation::ValidationError;
 use domain::{require, validation_error};
 use runtime::clock::Clock;
+use serde::{Deserialize, Serialize};
 use sheets::cell::DateOrder;
 use web::console::{self, WizardFrame};
-use web::forms::FormData;
+use web::forms::{Field, FieldKind, FormState};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::redirect;
 use web::texts::Localizer;
 
 use super::SetupState;
-use super::claim::LinkForm;
-use crate::settings::form::{FormError, FormState};
+use super::claim::{LinkForm, LinkKey};
 
 pub(super) const PATH: &str = "/start/restore";
-const FIELDS: [&str; 6] = ["place", "access_key", "secret_key", "region", "recovery_key", "until"];
 const FIELD_BYTES_MAX: usize = 1_000;
 
 /// The owner has typed this. `place` is a folder or the address of a bucket.
@@ -114,29 +113,44 @@ impl RestoreFailure {
     }
 }
 
+impl RestoreTemplate<'_> {
+    fn optional_fields(&self) -> [Field; 4] {
+        let field = |name, label, kind| self.form.field(name, label, kind).optional();
+        [
+            field("access_key", "restore-access-key", FieldKind::Text),
+            field("secret_key", "restore-secret-key", FieldKind::Password),
+            field("region", "restore-region", FieldKind::Text),
+            field("until", "restore-until", FieldKind::Moment),
+        ]
+    }
+}
+
+#[derive(Serialize, Deserialize)]
+struct RestoreForm {
+    place: String,
+    access_key: String,
+    secret_key: String,
+    region: String,
+    recovery_key: String,
+    until: Option<String>,
+}
+
 impl RestoreRequest {
     fn read(form: &FormState) -> Result<RestoreRequest, ValidationError> {
-        for name in FIELDS {
-            require!(form.value(name).len() <= FIELD_BYTES_MAX, name, "bad-backup-too-long");
+        for (name, text) in &form.values {
+            require!(text.len() <= FIELD_BYTES_MAX, name, "bad-backup-too-long");
         }
-        require!(!form.value("place").is_empty(), "place", "bad-backup-none");
-        let until = Some(form.value("until")).filter(|typed| !typed.is_empty());
-        let until = until.map(|typed| sheets::cell::moment(typed, DateOrder::Unknown)).transpose();
-        let text = |name| form.value(name).to_owned();
-        Ok(RestoreRequest {
-            place: text("place"),
-            access_key: text("access_key"),
-            secret_key: text("secret_key"),
-            region: text("region"),
-            recovery_key: text("recovery_key"),
-            until: until.map_err(|_| validation_error!("until", "bad-backup-time"))?,
-        })
+        let RestoreForm { place, access_key, secret_key, region, recovery_key, until } = form.read();
+        require!(!place.is_empty(), "place", "bad-backup-none");
+        let until = until.map(|typed| sheets::cell::moment(&typed, DateOrder::Unknown)).transpose();
+        let until = until.map_err(|_| validation_error!("until", "bad-backup-time"))?;
+        Ok(RestoreRequest { place, access_key, secret_key, region, recovery_key, until })
     }
 
-    fn into_values(self) -> FormData {
-        let until = self.until.map(|until| until.format("%Y-%m-%dT%H:%M").to_string()).unwrap_or_default();
-        let values = [self.place, self.access_key, self.secret_key, self.region, self.recovery_key, until];
-        FIELDS.into_iter().map(str::to_owned).zip(values).collect()
+    fn into_form(self) -> RestoreForm {
+        let RestoreRequest { place, access_key, secret_key, region, recovery_key, until } = self;
+        let until = until.map(|until| until.format("%Y-%m-%dT%H:%M").to_string());
+        RestoreForm { place, access_key, secret_key, region, recovery_key, until }
     }
 }
 
@@ -163,8 +177,9 @@ pub(super) async fn page(setup: Data<SetupState>, request: HttpRequest, LinkForm
     let (status, pages_address) = match setup.first_run.restore_progress() {
         RestoreProgress::NotAsked => return render_form(&form),
         RestoreProgress::Failed(asked, failure) => {
-            form.values.extend(asked.into_values());
-            return render_form(&FormState { error: Some(FormError::Field(failure.into_error(&form.l10n))), ..form });
+            form.fill(&asked.into_form());
+            let invalid = failure.into_error(&form.l10n);
+            return render_form(&form.refused(invalid));
         }
         RestoreProgress::Fetching(_) => (l10n.tr("restore-fetching"), None),
         RestoreProgress::Fetched(backup) => {
@@ -183,7 +198,7 @@ pub(super) async fn page(setup: Data<SetupState>, request: HttpRequest, LinkForm
 pub(super) async fn save(setup: Data<SetupState>, LinkForm(form): LinkForm) -> HttpResult {
     match RestoreRequest::read(&form) {
         Ok(asked) => setup.first_run.ask_to_restore(asked),
-        Err(invalid) => return render_form(&FormState { error: Some(FormError::Field(invalid)), ..form }),
+        Err(invalid) => return render_form(&form.refused(invalid)),
     }
-    Ok(redirect(&web::address::with_query(PATH, [("key", form.value("key"))])))
+    Ok(redirect(&web::address::with_query(PATH, [("key", form.read::<LinkKey>().key.as_str())])))
 }

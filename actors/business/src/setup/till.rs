@@ -5,19 +5,19 @@ use actix_web::{HttpRequest, HttpResponse};
 use askama::Template;
 use domain::country::Country;
 use domain::ids::{TillAddress, TillId};
-use domain::validation::ValidationError;
 use messages::v1::business::{Business, TillRecord};
 use messages::v1::licence::Product;
+use serde::Deserialize;
 use web::body::FormBody;
 use web::channel::{is_from_this_machine, requested_host};
-use web::forms::FormData;
+use web::forms::lenient::Lenient;
+use web::forms::{FormError, FormState};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::redirect;
 use web::texts::Localizer;
 
 use super::{PATH, SetupPage, SetupStep, back_to_start, items, render_step};
 use crate::devices::{self, DevicesForm, OutcomeNotice};
-use crate::settings::form::{FormError, FormState};
 
 pub(super) const OPEN_TILL: &str = "/setup/open-till";
 const TEST_PRINT: &str = "test-print";
@@ -30,23 +30,24 @@ struct TillStepTemplate<'a> {
     test_print: Option<OutcomeNotice>,
 }
 
+/// [`devices::read`] reads its other fields.
+#[derive(Deserialize)]
+pub(super) struct TillStepForm {
+    #[serde(rename = "do")]
+    action: String,
+}
+
 fn stored_till(page: &SetupPage) -> TillRecord {
     let address = TillAddress { store: page.first_run.store.clone(), till: TillId(1) };
     let stored = page.settings.records.directory().tills.get(&address).cloned();
     stored.unwrap_or_else(|| TillRecord::new(address.store, address.till))
 }
 
-fn render(
-    page: &SetupPage,
-    business: &Business,
-    form: &FormState,
-    mistakes: &[ValidationError],
-    test_print: Option<OutcomeNotice>,
-) -> HttpResult {
+fn render(page: &SetupPage, business: &Business, form: &FormState, test_print: Option<OutcomeNotice>) -> HttpResult {
     let country = Country::with_code(&business.country);
     let is_required = country.is_some_and(|country| country.fiscal_law.requires_device());
-    let devices = DevicesForm::new(&*page.drivers, page.l10n.language(), &form.values, mistakes)
-        .offering_permits(country.is_some_and(|country| country.sale_permits));
+    let devices =
+        DevicesForm::new(&*page.drivers, form).offering_permits(country.is_some_and(|country| country.sale_permits));
     let body = TillStepTemplate { form, devices: devices.requiring_fiscal(is_required), test_print };
     Ok(form.with_status(render_step(&page.l10n, Some(&page.principal.name), Some(SetupStep::Till), &body)?))
 }
@@ -54,26 +55,23 @@ fn render(
 pub(super) async fn page(page: SetupPage) -> HttpResult {
     let Some(business) = page.pending_business() else { return Ok(back_to_start()) };
     let form = FormState::new(page.l10n, devices::form_values(&*page.drivers, &stored_till(&page).devices));
-    render(&page, &business, &form, &[], None)
+    render(&page, &business, &form, None)
 }
 
-pub(super) async fn save(page: SetupPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
+pub(super) async fn save(page: SetupPage, FormBody(sent): FormBody<Lenient<TillStepForm>>) -> HttpResult {
     let Some(business) = page.pending_business() else { return Ok(back_to_start()) };
-    let mut form = FormState::new(page.l10n, sent);
-    let till = match devices::read(&*page.drivers, &form.values) {
+    let form = FormState::new(page.l10n, sent.pairs);
+    let till = match devices::read(&*page.drivers, &form) {
         Ok(devices) => stored_till(&page).with_devices(devices),
-        Err(mistakes) => {
-            form.error = Some(HttpError::against_rules(page.tr("setup-devices-invalid")).into());
-            return render(&page, &business, &form, &mistakes, None);
-        }
+        Err(refusal) => return render(&page, &business, &form.refused(refusal), None),
     };
 
     if let Err(error) = start_till(&page, &business, &till).await {
-        return render(&page, &business, &FormState { error: Some(error), ..form }, &[], None);
+        return render(&page, &business, &form.refused(error), None);
     }
-    if form.action() == TEST_PRINT {
+    if sent.value.action == TEST_PRINT {
         let outcome = devices::test_print(&*page.drivers, page.l10n.language(), &till, &page.principal.name).await;
-        return render(&page, &business, &form, &[], Some(outcome));
+        return render(&page, &business, &form, Some(outcome));
     }
 
     let finished = Business { is_setup_pending: false, ..business };

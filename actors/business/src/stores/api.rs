@@ -11,6 +11,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Value, json};
 use web::body::Json;
+use web::forms::FormError;
 use web::http_error::HttpError;
 use web::page::Page;
 use web::rights::{OperateTills, ViewStores};
@@ -18,7 +19,7 @@ use web::routes::GuardedRoute;
 use web::routes::api::{JsonResponse, JsonResult, get, post, put};
 
 use super::joining::{self, IssuedCode};
-use super::{FormRejection, StoreOrTill, StoresState, till};
+use super::{StoreOrTill, StoresState, till};
 use crate::devices;
 use crate::rights::ManageBusiness;
 
@@ -112,8 +113,8 @@ struct CodeOptions {
     server: String,
 }
 
-fn refusal<R>(page: &Page<R, StoresState>, error: impl Into<FormRejection>) -> HttpError {
-    error.into().refusal(&page.l10n)
+fn refusal<R>(page: &Page<R, StoresState>, error: impl Into<FormError>) -> HttpError {
+    error.into().for_program(&page.l10n)
 }
 
 async fn stores(page: Page<ViewStores, StoresState>) -> JsonResponse<Vec<StoreWithTills<'static>>> {

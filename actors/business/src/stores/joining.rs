@@ -22,7 +22,7 @@ use serde::Deserialize;
 use web::body::FormBody;
 use web::components::icon;
 use web::forms::lenient::Lenient;
-use web::forms::{FormData, choice};
+use web::forms::{Field, FieldKind, FormData, FormError, FormState, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::redirect;
@@ -33,10 +33,8 @@ use super::board::StoreBoard;
 use super::list::{self, StoreFilter};
 use super::ports::MachineContact;
 use super::store::StoreRecordForm;
-use super::{ADD_STORE, ADD_TILL, FormDraft, FormRejection, LIST, StoreOrTill, StoresState, TILL};
-use super::{products, store_address, till_address, till_title};
-use crate::controls::FormControl;
-use crate::devices::OutcomeNotice;
+use super::{ADD_STORE, ADD_TILL, LIST, StoreOrTill, StoresState, TILL};
+use super::{non_empty, products, store_address, till_address, till_title};
 use crate::rights::ManageBusiness;
 use crate::settings::taxes;
 
@@ -48,16 +46,41 @@ const ON_SERVER: &str = "store-server";
 #[derive(Template)]
 #[template(path = "stores/dialog.html")]
 pub(super) struct JoinDialog {
-    l10n: Localizer,
+    form: FormState,
     title: String,
     action: String,
-    outcome: Option<OutcomeNotice>,
+
     /// About the licence and the address.
     warnings: Vec<String>,
-    controls: Vec<FormControl>,
-    /// The rare controls, under the label and value of the first.
-    folded: Vec<FormControl>,
+    fields: Vec<Field>,
+    /// This rare field is folded away, under its label and a summary.
+    folded: Option<FoldedField>,
     code: Option<ShownCode>,
+}
+
+struct FoldedField {
+    field: Field,
+    summary: String,
+}
+
+impl JoinDialog {
+    fn new(form: FormState, title: String, action: String, warning: Option<String>) -> JoinDialog {
+        JoinDialog {
+            form,
+            title,
+            action,
+            warnings: Vec::from_iter(warning),
+            fields: Vec::new(),
+            folded: None,
+            code: None,
+        }
+    }
+
+    /// Draws it above the list of stores.
+    async fn render<R>(self, page: &Page<R, StoresState>, filter: &StoreFilter) -> HttpResult {
+        let form = self.form.clone();
+        Ok(form.with_status(list::render(page, filter, Some(self)).await?))
+    }
 }
 
 struct ShownCode {
@@ -117,15 +140,15 @@ pub(super) fn office_listener(state: &StoresState, request: &HttpRequest) -> Lis
     listener
 }
 
-async fn token_of(code: &JoinCode) -> Result<EnrolmentToken, FormRejection> {
+async fn token_of(code: &JoinCode) -> Result<EnrolmentToken, FormError> {
     let code = code.clone();
     tokio::task::spawn_blocking(move || code.token())
         .await
-        .map_err(|error| FormRejection::Failed(HttpError::internal(error)))
+        .map_err(|error| FormError::Refused(HttpError::internal(error)))
 }
 
-fn conflict(l10n: &Localizer, key: &str) -> FormRejection {
-    FormRejection::Whole(HttpError::conflict(l10n.tr(key)))
+fn conflict(l10n: &Localizer, key: &str) -> FormError {
+    FormError::Refused(HttpError::conflict(l10n.tr(key)))
 }
 
 pub(super) async fn issue_for_store<R>(
@@ -133,7 +156,7 @@ pub(super) async fn issue_for_store<R>(
     store: &StoreRecord,
     listener: &ListenAddress,
     typed_address: &str,
-) -> Result<IssuedCode, FormRejection> {
+) -> Result<IssuedCode, FormError> {
     let running = page.chain.machine(store.code.as_str()).and_then(|machine| machine.server);
     if store.is_closed {
         return Err(conflict(&page.l10n, "join-closed"));
@@ -147,14 +170,16 @@ pub(super) async fn issue_for_store<R>(
     let code = JoinCode::draw(server_address(listener, typed_address)?, product);
     let token = token_of(&code).await?;
     let peer = Peer { name: store.code.to_string(), role: PeerRole::Store };
-    enrolment::invite_by_code(&page.database, &peer, &token.id_text(), token.proving_key()).await?;
+    enrolment::invite_by_code(&page.database, &peer, &token.id_text(), token.proving_key())
+        .await
+        .map_err(HttpError::internal)?;
     let key = StoreRecord::key(&store.code);
-    page.records.note(&page.principal.name, &key, &store.code, "code_made").await?;
+    page.records.note(&page.principal.name, &key, &store.code, "code_made").await.map_err(HttpError::internal)?;
     Ok(IssuedCode { code, id: token.id_text(), expires_ms: page.clock.now_ms() + CODE_LIFE_MS })
 }
 
 /// The set-up of a store's server that can take a new till now.
-fn ready_server<R>(page: &Page<R, StoresState>, store: &StoreRecord) -> Result<ServerSetup, FormRejection> {
+fn ready_server<R>(page: &Page<R, StoresState>, store: &StoreRecord) -> Result<ServerSetup, FormError> {
     let refuse = |key| conflict(&page.l10n, key);
     if store.is_closed {
         return Err(refuse("join-closed"));
@@ -171,7 +196,7 @@ pub(super) async fn issue_for_till<R>(
     store: &StoreRecord,
     till: &TillRecord,
     typed_address: &str,
-) -> Result<IssuedCode, FormRejection> {
+) -> Result<IssuedCode, FormError> {
     let server = ready_server(page, store)?;
     if till.is_closed {
         return Err(conflict(&page.l10n, "join-closed"));
@@ -190,8 +215,11 @@ pub(super) async fn issue_for_till<R>(
     };
 
     let invited = page.chain.invite_till(&store.code, invitation, &page.principal.name).await;
-    invited.map_err(|refused| FormRejection::Whole(HttpError::conflict(refused.message(&page.l10n, "join"))))?;
-    page.records.note(&page.principal.name, &TillRecord::key(&till.address()), &store.code, "code_made").await?;
+    invited.map_err(|refused| FormError::Refused(HttpError::conflict(refused.message(&page.l10n, "join"))))?;
+    page.records
+        .note(&page.principal.name, &TillRecord::key(&till.address()), &store.code, "code_made")
+        .await
+        .map_err(HttpError::internal)?;
     Ok(IssuedCode { code, id: token.id_text(), expires_ms: page.clock.now_ms() + CODE_LIFE_MS })
 }
 
@@ -241,35 +269,32 @@ fn free_store_code(directory: &Directory, typed: &str) -> Result<StoreId, Valida
 pub(super) async fn new_store_form(page: Page<ManageBusiness, StoresState>) -> HttpResult {
     let product = page.records.directory().business.as_ref().map(|business| business.product).unwrap_or_default();
     let values = vec![("product".to_owned(), product.name().to_owned())];
-    store_dialog(&page, FormDraft { values, ..FormDraft::default() }).await
+    store_dialog(&page, FormState::new(page.l10n, values)).await
 }
 
-async fn store_dialog(page: &Page<ManageBusiness, StoresState>, draft: FormDraft) -> HttpResult {
+async fn store_dialog(page: &Page<ManageBusiness, StoresState>, form: FormState) -> HttpResult {
     let l10n = page.l10n;
-    let control = |name, label| FormControl::new(name, l10n.tr(label), &draft.values).marked(&l10n, &draft.mistakes);
-    let suggested = free_store_code(&page.records.directory(), "").map(|code| code.to_string()).unwrap_or_default();
     // The zone cannot wait for the store's page: a shift keeps the day on which it was opened.
-    let mut controls = super::store::controls(page, &draft.values, &draft.mistakes);
-    controls.retain(|control| ["name", "address", "zone"].contains(&control.name.as_str()));
-    controls.push(control("product", "store-product").among(products(&l10n)));
+    let mut fields = super::store::fields(page);
+    fields.retain(|field| ["name", "address", "zone"].contains(&field.name.as_str()));
+    fields.push(form.field("product", "store-product", FieldKind::Choice(products(&l10n).into_iter().collect())));
 
-    let dialog = JoinDialog {
-        l10n,
-        title: l10n.tr("add-store"),
-        action: ADD_STORE.to_owned(),
-        outcome: draft.outcome.clone(),
-        warnings: licence_warning(page, &l10n, 1, 1).await?.into_iter().collect(),
-        controls,
-        folded: vec![control("code", "store-code").placeholder(suggested).hint(l10n.tr("store-code-hint"))],
-        code: None,
-    };
-    list::render(page, &StoreFilter::default(), &draft, Some(dialog)).await
+    let suggested = free_store_code(&page.records.directory(), "").map(|code| code.to_string()).unwrap_or_default();
+    let field = form
+        .field("code", "store-code", FieldKind::Text)
+        .optional()
+        .placeholder(&suggested)
+        .help(l10n.tr("store-code-hint"));
+    let summary = non_empty(&form.read::<StoreRecordForm>().code).unwrap_or(suggested);
+
+    let warning = licence_warning(page, &l10n, 1, 1).await?;
+    let dialog = JoinDialog::new(form, l10n.tr("add-store"), ADD_STORE.to_owned(), warning);
+    JoinDialog { fields, folded: Some(FoldedField { field, summary }), ..dialog }
+        .render(page, &StoreFilter::default())
+        .await
 }
 
-async fn create_store(
-    page: &Page<ManageBusiness, StoresState>,
-    form: &StoreRecordForm,
-) -> Result<StoreId, FormRejection> {
+async fn create_store(page: &Page<ManageBusiness, StoresState>, form: &StoreRecordForm) -> Result<StoreId, FormError> {
     let _editing = page.editing.lock().await;
     let code = free_store_code(&page.records.directory(), &form.code)?;
     let store = super::store::read(&StoreRecord::new(code.clone()), form)?;
@@ -284,39 +309,31 @@ pub(super) async fn add_store(
 ) -> HttpResult {
     match create_store(&page, &form).await {
         Ok(code) => Ok(resend_form_to(store_address(LIST, &code))),
-        Err(rejection) => store_dialog(&page, FormDraft::rejected(&page.l10n, form.pairs, rejection)?).await,
+        Err(rejection) => store_dialog(&page, FormState::new(page.l10n, form.pairs).refused(rejection)).await,
     }
 }
 
 pub(super) async fn new_till_form(page: Page<OperateTills, StoresState>, Query(values): Query<FormData>) -> HttpResult {
-    till_dialog(&page, FormDraft { values, ..FormDraft::default() }).await
+    till_dialog(&page, FormState::new(page.l10n, values)).await
 }
 
-async fn till_dialog(page: &Page<OperateTills, StoresState>, draft: FormDraft) -> HttpResult {
+async fn till_dialog(page: &Page<OperateTills, StoresState>, form: FormState) -> HttpResult {
     let l10n = page.l10n;
-    let control = |name, label| FormControl::new(name, l10n.tr(label), &draft.values).marked(&l10n, &draft.mistakes);
     let directory = page.records.directory();
     let open_stores =
         directory.stores.values().filter(|store| !store.is_closed && page.principal.stores.has(store.code.as_str()));
     let mut stores: Vec<_> = open_stores.map(|store| choice(store.code.as_str(), &store.name)).collect();
     stores.sort_by_cached_key(|store| store.label.to_lowercase());
 
-    let dialog = JoinDialog {
-        l10n,
-        title: l10n.tr("add-till"),
-        action: ADD_TILL.to_owned(),
-        outcome: draft.outcome.clone(),
-        warnings: licence_warning(page, &l10n, 0, 1).await?.into_iter().collect(),
-        controls: vec![
-            control("store", "till-store").among(stores),
-            control("name", "till-name").placeholder(l10n.tr("till-name-optional")),
-            control("machine", "till-runs-on")
-                .among([choice("", l10n.tr("till-runs-alone")), choice(ON_SERVER, l10n.tr("till-runs-on-server"))]),
-        ],
-        folded: Vec::new(),
-        code: None,
-    };
-    list::render(page, &StoreFilter::default(), &draft, Some(dialog)).await
+    let machines = vec![choice("", l10n.tr("till-runs-alone")), choice(ON_SERVER, l10n.tr("till-runs-on-server"))];
+    let fields = vec![
+        form.field("store", "till-store", FieldKind::Choice(stores)),
+        form.field("name", "till-name", FieldKind::Text).optional().placeholder(l10n.tr("till-name-optional")),
+        form.field("machine", "till-runs-on", FieldKind::Choice(machines)).optional(),
+    ];
+    let warning = licence_warning(page, &l10n, 0, 1).await?;
+    let dialog = JoinDialog::new(form, l10n.tr("add-till"), ADD_TILL.to_owned(), warning);
+    JoinDialog { fields, ..dialog }.render(page, &StoreFilter::default()).await
 }
 
 #[derive(Deserialize)]
@@ -330,7 +347,7 @@ async fn create_till(
     page: &Page<OperateTills, StoresState>,
     store: &StoreRecord,
     form: &NewTillForm,
-) -> Result<TillRecord, FormRejection> {
+) -> Result<TillRecord, FormError> {
     let server = ready_server(page, store)?;
     let is_hosted = form.machine == ON_SERVER;
     if is_hosted && !server.hosts_tills {
@@ -359,7 +376,7 @@ pub(super) async fn add_till(
     match create_till(&page, &store, &form).await {
         Ok(till) if till.is_hosted => Ok(redirect(&till_address(TILL, &till))),
         Ok(till) => Ok(resend_form_to(till_address(LIST, &till))),
-        Err(rejection) => till_dialog(&page, FormDraft::rejected(&page.l10n, form.pairs, rejection)?).await,
+        Err(rejection) => till_dialog(&page, FormState::new(page.l10n, form.pairs).refused(rejection)).await,
     }
 }
 
@@ -388,34 +405,19 @@ pub(super) async fn show_code(
     };
 
     let label = l10n.tr(if till.is_some() { "join-store-address" } else { "join-office-address" });
-    let address = FormControl::new(SERVER, label, &form.pairs).hint(l10n.tr("join-address-hint"));
-    let mut dialog = JoinDialog {
-        l10n,
-        title: match &till {
-            Some(till) => format!("{}, {}", till_title(&l10n, till), store.name),
-            None => store.name.clone(),
-        },
-        action: match &till {
-            Some(till) => till_address(LIST, till),
-            None => store_address(LIST, &store.code),
-        },
-        outcome: None,
-        warnings: licence_warning(&page, &l10n, 0, 0).await?.into_iter().collect(),
-        controls: Vec::new(),
-        folded: Vec::new(),
-        code: None,
-    };
+    let field = Field::new(SERVER, label, FieldKind::Text).optional().help(l10n.tr("join-address-hint"));
+    let title =
+        till.as_ref().map_or_else(|| store.name.clone(), |till| format!("{}, {}", till_title(&l10n, till), store.name));
+    let action = till.as_ref().map_or_else(|| store_address(LIST, &store.code), |till| till_address(LIST, till));
+    let warning = licence_warning(&page, &l10n, 0, 0).await?;
+    let mut dialog = JoinDialog::new(FormState::new(l10n, form.pairs), title, action, warning);
 
     let IssuedCode { code, id, expires_ms } = match issued {
         Ok(issued) => issued,
         Err(rejection) => {
-            let draft = FormDraft::rejected(&l10n, form.pairs, rejection)?;
-            dialog.outcome.clone_from(&draft.outcome);
-            let address = address.marked(&l10n, &draft.mistakes);
-            if address.error.is_some() {
-                dialog.controls.push(address);
-            }
-            return list::render(&page, &StoreFilter::default(), &draft, Some(dialog)).await;
+            dialog.form = dialog.form.refused(rejection);
+            dialog.fields.extend(dialog.form.error_of(SERVER).map(|_| field));
+            return dialog.render(&page, &StoreFilter::default()).await;
         }
     };
 
@@ -426,7 +428,8 @@ pub(super) async fn show_code(
     if code.server.is_loopback() {
         dialog.warnings.push(l10n.tr("join-loopback"));
     }
-    dialog.folded.push(FormControl { value: code.server.to_string(), ..address });
+    dialog.form.set(SERVER, code.server.to_string());
+    dialog.folded = Some(FoldedField { field, summary: code.server.to_string() });
     dialog.code = Some(ShownCode {
         text: code.to_string(),
         first_step: l10n.tr(if till.is_some() { "join-step-till" } else { "join-step-store" }),
@@ -434,5 +437,5 @@ pub(super) async fn show_code(
         taxes_address: till.is_none().then(|| store_address(taxes::PATH, &store.code)),
         progress: JoinProgress { l10n, has_joined: false },
     });
-    list::render(&page, &StoreFilter::awaiting(&id, store.code.as_str()), &FormDraft::default(), Some(dialog)).await
+    dialog.render(&page, &StoreFilter::awaiting(&id, store.code.as_str())).await
 }

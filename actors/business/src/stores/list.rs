@@ -19,7 +19,7 @@ use web::texts::Localizer;
 
 use super::board::{StoreBoard, StoreCard, TillSummary};
 use super::joining::{self, JoinDialog};
-use super::{ADD_STORE, ADD_TILL, FormDraft, LIST, LIVE, StoresState};
+use super::{ADD_STORE, ADD_TILL, LIST, LIVE, StoresState};
 use crate::rights::ManageBusiness;
 
 const STORES_PER_PAGE: usize = 20;
@@ -150,14 +150,13 @@ fn summary(board: &StoreBoard, visible: &StoreScope) -> String {
 }
 
 pub(super) async fn page(page: Page<ViewStores, StoresState>, Query(filter): Query<StoreFilter>) -> HttpResult {
-    render(&page, &filter, &FormDraft::default(), None).await
+    render(&page, &filter, None).await
 }
 
 /// The list, with `dialog` open above it.
 pub(super) async fn render<R>(
     page: &Page<R, StoresState>,
     filter: &StoreFilter,
-    draft: &FormDraft,
     dialog: Option<JoinDialog>,
 ) -> HttpResult {
     let board = StoreBoard::new(page);
@@ -176,7 +175,7 @@ pub(super) async fn render<R>(
         may_add_till: page.may(OperateTills) && !open.is_empty(),
         dialog,
     };
-    draft.render(page, &page.tr("stores-title"), Some(&filter.address(LIVE, filter.skip)), &list)
+    page.render_console(&page.tr("stores-title"), LIST, Some(&filter.address(LIVE, filter.skip)), &list)
 }
 
 async fn fragments(board: &StoreBoard, visible: &StoreScope, filter: &StoreFilter) -> Result<Vec<Fragment>, DbErr> {

@@ -14,7 +14,7 @@ use web::body::FormBody;
 use web::components::icon;
 use web::contributions::{PageTopic, SellerTopic, gather_html};
 use web::forms::lenient::Lenient;
-use web::forms::{Choice, FormData, choice, stale};
+use web::forms::{Choice, Field, FieldKind, FormData, FormError, FormState, choice, stale};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Html, redirect};
@@ -22,16 +22,15 @@ use web::rights::{OperateTills, ViewStores};
 use web::texts::{Language, Localizer};
 
 use super::board::{StoreBoard, StoreCard};
-use super::{ADD_TILL, FormDraft, FormRejection, LIST, STORE, StoreOrTill, StoresState};
-use super::{languages, non_empty, product_title, products, read_product, store_address};
-use crate::controls::FormControl;
+use super::{ADD_TILL, LIST, STORE, StoreOrTill, StoresState};
+use super::{languages, non_empty, product_title, products, read_product, render_form, store_address};
 use crate::day_end;
 use crate::devices::OutcomeNotice;
 use crate::rights::ManageBusiness;
 use crate::settings::taxes;
 
-/// The controls after these are folded away.
-const SHOWN_CONTROLS: usize = 3;
+/// The fields after these are folded away.
+const SHOWN_FIELDS: usize = 3;
 
 #[derive(Template)]
 #[template(path = "stores/store.html")]
@@ -42,10 +41,10 @@ struct StorePage<'a> {
     notes: Vec<String>,
     sales: Html,
     card: StoreCard,
-    shown: &'a [FormControl],
-    folded: &'a [FormControl],
+    shown: &'a [Field],
+    folded: &'a [Field],
     is_fold_open: bool,
-    stamp: String,
+    form: &'a FormState,
     may_edit: bool,
     add_till: Option<String>,
     taxes_address: String,
@@ -105,21 +104,17 @@ pub(super) fn read(store: &StoreRecord, form: &StoreRecordForm) -> Result<StoreR
     })
 }
 
-pub(super) fn controls<R>(
-    page: &Page<R, StoresState>,
-    values: &FormData,
-    mistakes: &[ValidationError],
-) -> Vec<FormControl> {
+pub(super) fn fields<R>(page: &Page<R, StoresState>) -> Vec<Field> {
     let l10n = &page.l10n;
     let directory = page.records.directory();
     let business = directory.business.as_ref();
-    let control = |name, label| FormControl::new(name, l10n.tr(label), values).marked(l10n, mistakes);
+    let field = |name, label, kind| Field::new(name, l10n.tr(label), kind).optional();
     let or_inherited = |inherited: Option<&str>, own: Vec<Choice>| {
         let label = match inherited {
             Some(value) => l10n.tr_with("store-as-business", [("value", value.into())]),
             None => l10n.tr("store-not-set"),
         };
-        std::iter::once(choice("", label)).chain(own)
+        FieldKind::Choice(std::iter::once(choice("", label)).chain(own).collect())
     };
 
     let country_name =
@@ -135,20 +130,25 @@ pub(super) fn controls<R>(
     let kinds = [choice("", l10n.tr("store-product-unchanged"))].into_iter().chain(products(l10n));
 
     vec![
-        control("name", "store-name"),
-        control("address", "store-address"),
-        control("phone", "store-phone"),
-        control("tax_number", "store-tax-number").placeholder(business.map_or("", |business| &business.tax_number)),
-        control("country", "store-country").among(or_inherited(country.map(country_name), countries)),
-        control("language", "store-language").among(or_inherited(language.map(Language::name), languages().into())),
-        control("zone", "store-zone").among(or_inherited(business.map(|business| business.zone.name()), zones)),
-        control(day_end::FIELD, "field-day-end-hour")
-            .among(or_inherited(usual_end.as_deref(), day_end::choices().collect())),
-        control("product", "store-product").among(kinds).hint(l10n.tr("store-product-hint")),
+        field("name", "store-name", FieldKind::Text),
+        field("address", "store-address", FieldKind::Text),
+        field("phone", "store-phone", FieldKind::Text),
+        field("tax_number", "store-tax-number", FieldKind::Text)
+            .placeholder(business.map_or("", |business| &business.tax_number)),
+        field("country", "store-country", or_inherited(country.map(country_name), countries)),
+        field("language", "store-language", or_inherited(language.map(Language::name), languages().into())),
+        field("zone", "store-zone", or_inherited(business.map(|business| business.zone.name()), zones)),
+        field(day_end::FIELD, "field-day-end-hour", or_inherited(usual_end.as_deref(), day_end::choices().collect())),
+        field("product", "store-product", FieldKind::Choice(kinds.collect())).help(l10n.tr("store-product-hint")),
     ]
 }
 
-async fn render<R>(page: &Page<R, StoresState>, store: &StoreRecord, draft: FormDraft) -> HttpResult {
+async fn render<R>(
+    page: &Page<R, StoresState>,
+    store: &StoreRecord,
+    form: FormState,
+    outcome: Option<OutcomeNotice>,
+) -> HttpResult {
     let l10n = page.l10n;
     let board = StoreBoard::new(page);
     let machine = board.server(&store.code);
@@ -174,20 +174,21 @@ async fn render<R>(page: &Page<R, StoresState>, store: &StoreRecord, draft: Form
         notes.push(l10n.tr_with("store-other-product", [("product", product_title(&l10n, product).into())]));
     }
 
-    let controls = controls(page, &draft.values, &draft.mistakes);
-    let (shown, folded) = controls.split_at(SHOWN_CONTROLS);
+    let fields = fields(page);
+    let form = &form.stamped(&fields);
+    let (shown, folded) = fields.split_at(SHOWN_FIELDS);
     let seller = SellerTopic::Store(store.code.clone());
     let body = StorePage {
         l10n,
         store,
-        outcome: draft.outcome.clone(),
+        outcome,
         notes,
         sales: gather_html(&page.site, &page.principal, PageTopic::Seller(seller)).await?,
         card: board.card(store).await.map_err(HttpError::internal)?,
         shown,
         folded,
-        is_fold_open: folded.iter().any(|control| control.error.is_some() || !control.value.is_empty()),
-        stamp: draft.stamp(&controls),
+        is_fold_open: folded.iter().any(|field| !form.value(&field.name).is_empty()),
+        form,
         may_edit: page.may(ManageBusiness),
         add_till: (page.may(OperateTills) && !store.is_closed).then(|| store_address(ADD_TILL, &store.code)),
         taxes_address: store_address(taxes::PATH, &store.code),
@@ -195,17 +196,12 @@ async fn render<R>(page: &Page<R, StoresState>, store: &StoreRecord, draft: Form
         is_revoked,
         has_joined: machine.is_some(),
     };
-    draft.render(page, &store.name, None, &body)
+    render_form(page, form, &store.name, &body)
 }
 
 pub(super) async fn page(page: Page<ViewStores, StoresState>, Query(subject): Query<StoreOrTill>) -> HttpResult {
     let store = subject.store(&page)?;
-    render(
-        &page,
-        &store,
-        FormDraft { values: values(&store), outcome: subject.outcome(&page.l10n), ..FormDraft::default() },
-    )
-    .await
+    render(&page, &store, FormState::new(page.l10n, values(&store)), subject.outcome(&page.l10n)).await
 }
 
 pub(super) async fn submit(
@@ -217,18 +213,14 @@ pub(super) async fn submit(
     let store = subject.store(&page)?;
     let current = values(&store);
     let action = form.value.action.as_str();
-    if action == "save"
-        && let Some(merged) = FormDraft::if_stale(&page.l10n, &controls(&page, &current, &[]), &current, &form.pairs)
-    {
-        return render(&page, &store, merged).await;
+    let shown = FormState::new(page.l10n, if action == "save" { form.pairs.clone() } else { current.clone() });
+    if let Some(merged) = shown.if_stale(&fields(&page), &current) {
+        return render(&page, &store, merged, None).await;
     }
 
     match apply_action(&page, &store, &form).await {
         Ok(()) => Ok(redirect(&format!("{}&done=store-{action}", store_address(STORE, &store.code)))),
-        Err(rejection) => {
-            let values_to_show = if action == "save" { form.pairs } else { current };
-            render(&page, &store, FormDraft::rejected(&page.l10n, values_to_show, rejection)?).await
-        }
+        Err(rejection) => render(&page, &store, shown.refused(rejection), None).await,
     }
 }
 
@@ -236,25 +228,29 @@ async fn apply_action(
     page: &Page<ManageBusiness, StoresState>,
     store: &StoreRecord,
     form: &Lenient<StoreRecordForm>,
-) -> Result<(), FormRejection> {
+) -> Result<(), FormError> {
     let who = &page.principal.name;
     let changed = match form.action.as_str() {
-        "save" if form.pairs.iter().any(|(name, _)| name == day_end::FIELD) => read(store, form)?,
+        "save" if form.has(day_end::FIELD) => read(store, form)?,
         // A program that is older than that field must not reset it.
         "save" => StoreRecord { day_end_hour: store.day_end_hour, ..read(store, form)? },
         "close" => StoreRecord { is_closed: true, ..store.clone() },
         "reopen" => StoreRecord { is_closed: false, ..store.clone() },
         "revoke" => return revoke(page, store).await,
-        _ => return Err(FormRejection::Failed(HttpError::bad_request(page.tr("unknown-action")))),
+        _ => return Err(FormError::Refused(HttpError::bad_request(page.tr("unknown-action")))),
     };
     Ok(page.records.put_store(who, &changed).await?)
 }
 
-async fn revoke(page: &Page<ManageBusiness, StoresState>, store: &StoreRecord) -> Result<(), FormRejection> {
+async fn revoke(page: &Page<ManageBusiness, StoresState>, store: &StoreRecord) -> Result<(), FormError> {
     if page.chain.machine(store.code.as_str()).and_then(|machine| machine.server).is_some_and(|server| server.is_local)
     {
-        return Err(FormRejection::Whole(HttpError::conflict(page.tr("join-store-is-local"))));
+        return Err(FormError::Refused(HttpError::conflict(page.tr("join-store-is-local"))));
     }
-    NodeTable::new(page.database.clone()).revoke(store.code.as_str()).await?;
-    Ok(page.records.note(&page.principal.name, &StoreRecord::key(&store.code), &store.code, "revoked").await?)
+    NodeTable::new(page.database.clone()).revoke(store.code.as_str()).await.map_err(HttpError::internal)?;
+    Ok(page
+        .records
+        .note(&page.principal.name, &StoreRecord::key(&store.code), &store.code, "revoked")
+        .await
+        .map_err(HttpError::internal)?)
 }

@@ -2,7 +2,6 @@
 
 use actix_web::web::Query;
 use askama::Template;
-use domain::validation::ValidationError;
 use messages::v1::business::TillRecord;
 use serde::Deserialize;
 use web::address::with_query;
@@ -10,7 +9,7 @@ use web::body::FormBody;
 use web::components::icon;
 use web::contributions::{PageTopic, SellerTopic, gather_html};
 use web::forms::lenient::Lenient;
-use web::forms::{FormData, choice, stale};
+use web::forms::{Field, FieldKind, FormData, FormError, FormState, choice, stale};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Html, redirect};
@@ -20,10 +19,9 @@ use web::texts::{Language, Localizer};
 use super::board::{StoreBoard, TillRow, TillSummary};
 use super::ports::MachineStatus;
 use super::screens::{self, ScreensCard, ScreensChange};
-use super::{FormDraft, FormRejection, LIST, STORE, StoreOrTill, StoresState, TILL};
-use super::{languages, non_empty, store_address, till_address, till_title};
+use super::{LIST, STORE, StoreOrTill, StoresState, TILL};
+use super::{languages, non_empty, render_form, store_address, till_address, till_title};
 use crate::checks::check_till;
-use crate::controls::FormControl;
 use crate::devices::keys::{self, KeysForm};
 use crate::devices::{self, DevicesForm, OutcomeNotice};
 
@@ -40,11 +38,11 @@ struct TillPage<'a> {
     outcome: Option<OutcomeNotice>,
     notes: Vec<String>,
     sales: Html,
-    controls: Vec<FormControl>,
+    fields: Vec<Field>,
     devices: DevicesForm,
     keys: KeysForm,
     screens: ScreensCard,
-    stamp: String,
+    form: &'a FormState,
     may_edit: bool,
     /// Whether it runs on its store server's machine, and so has no key.
     is_local: bool,
@@ -70,28 +68,22 @@ fn values<R>(page: &Page<R, StoresState>, till: &TillRecord) -> FormData {
         .collect()
 }
 
-fn controls<R>(
-    page: &Page<R, StoresState>,
-    till: &TillRecord,
-    values: &FormData,
-    mistakes: &[ValidationError],
-) -> Vec<FormControl> {
+fn fields<R>(page: &Page<R, StoresState>, till: &TillRecord) -> Vec<Field> {
     let l10n = &page.l10n;
-    let control = |name, label| FormControl::new(name, l10n.tr(label), values).marked(l10n, mistakes);
+    let field = |name, label, kind| Field::new(name, l10n.tr(label), kind).optional();
     let store_language = page.records.directory().profile(&till.store).language;
     let store_language = store_language.as_deref().and_then(Language::with_code).unwrap_or_default();
     let inherited = choice("", l10n.tr_with("till-as-store", [("value", store_language.name().into())]));
     let unnamed = TillRecord::new(till.store.clone(), till.number);
     vec![
-        control("name", "till-name").placeholder(till_title(l10n, &unnamed)),
-        control("language", "till-language").among([inherited].into_iter().chain(languages())),
+        field("name", "till-name", FieldKind::Text).placeholder(till_title(l10n, &unnamed)),
+        field("language", "till-language", FieldKind::Choice([inherited].into_iter().chain(languages()).collect())),
     ]
 }
 
-/// Every control of the form, for the check of stale forms.
-fn all_controls<R>(page: &Page<R, StoresState>, till: &TillRecord, values: &FormData) -> Vec<FormControl> {
-    let devices = DevicesForm::new(&*page.devices, page.l10n.language(), values, &[]);
-    controls(page, till, values, &[]).into_iter().chain(devices.controls()).collect()
+/// Every field of the form, for the check of stale forms.
+fn all_fields<R>(page: &Page<R, StoresState>, till: &TillRecord, form: &FormState) -> Vec<Field> {
+    fields(page, till).into_iter().chain(DevicesForm::new(&*page.devices, form).into_fields()).collect()
 }
 
 fn is_local<R>(page: &Page<R, StoresState>, till: &TillRecord) -> bool {
@@ -131,15 +123,24 @@ fn notes(l10n: &Localizer, status: TillSummary, machine: Option<&MachineStatus>)
     notes
 }
 
-async fn render<R>(page: &Page<R, StoresState>, subject: &StoreOrTill, draft: FormDraft) -> HttpResult {
-    render_after(page, subject, draft, ScreensChange::Nothing).await
+/// Says what the last button has led to.
+#[derive(Default)]
+struct TillOutcome {
+    notice: Option<OutcomeNotice>,
+    screens: ScreensChange,
 }
 
-async fn render_after<R>(
+impl From<OutcomeNotice> for TillOutcome {
+    fn from(notice: OutcomeNotice) -> TillOutcome {
+        TillOutcome { notice: Some(notice), ..TillOutcome::default() }
+    }
+}
+
+async fn render<R>(
     page: &Page<R, StoresState>,
     subject: &StoreOrTill,
-    draft: FormDraft,
-    screens_change: ScreensChange,
+    form: FormState,
+    outcome: TillOutcome,
 ) -> HttpResult {
     let l10n = page.l10n;
     let store = subject.store(page)?;
@@ -152,7 +153,7 @@ async fn render_after<R>(
     let machine = board.till_status(&till);
     let setup = machine.as_ref().and_then(|machine| machine.till.as_ref()?.setup.clone()).unwrap_or_default();
     let country = board.directory().profile(&till.store).country;
-    let devices = DevicesForm::new(&*page.devices, l10n.language(), &draft.values, &draft.mistakes)
+    let devices = DevicesForm::new(&*page.devices, &form)
         .requiring_fiscal(country.is_some_and(|country| country.fiscal_law.requires_device()))
         .offering_permits(country.is_some_and(|country| country.sale_permits))
         .overridden_by(&setup.overridden);
@@ -170,14 +171,14 @@ async fn render_after<R>(
     }
     notes.extend(board.old_server_warning(&till.store));
 
-    let controls = controls(page, &till, &draft.values, &draft.mistakes);
-    let stamp = draft.stamp(&all_controls(page, &till, &draft.values));
+    let all_fields = all_fields(page, &till, &form);
+    let form = &form.stamped(&all_fields);
     let seller = SellerTopic::Till { store: till.store.clone(), till: till.number };
     let body = TillPage {
         l10n,
         till: &till,
         store_name: store.name,
-        outcome: draft.outcome.clone(),
+        outcome: outcome.notice,
         notes,
         sales: gather_html(&page.site, &page.principal, PageTopic::Seller(seller)).await?,
         keys: KeysForm::new(
@@ -187,22 +188,23 @@ async fn render_after<R>(
             &setup.keys.unwrap_or_default(),
             row.address.clone(),
         ),
-        screens: ScreensCard::new(&board, &till, screens_change),
+        screens: ScreensCard::new(&board, &till, outcome.screens),
         row,
-        controls,
+        fields: fields(page, &till),
         devices,
-        stamp,
+        form,
         may_edit: page.may(OperateTills),
         is_local: is_local(page, &till),
         has_joined: machine.is_some(),
         node_page: (machine.is_some() && page.site.leads_to(NODE_PAGE, &page.principal)).then_some(node_page),
     };
-    draft.render(page, &body.row.title, None, &body)
+    render_form(page, form, &body.row.title, &body)
 }
 
 pub(super) async fn page(page: Page<ViewStores, StoresState>, Query(subject): Query<StoreOrTill>) -> HttpResult {
     let values = values(&page, &subject.till(&page)?);
-    render(&page, &subject, FormDraft { values, outcome: subject.outcome(&page.l10n), ..FormDraft::default() }).await
+    let outcome = TillOutcome { notice: subject.outcome(&page.l10n), ..TillOutcome::default() };
+    render(&page, &subject, FormState::new(page.l10n, values), outcome).await
 }
 
 pub(super) async fn submit(
@@ -212,31 +214,28 @@ pub(super) async fn submit(
 ) -> HttpResult {
     let editing = page.editing.lock().await;
     let till = subject.till(&page)?;
-    let current = values(&page, &till);
+    let stored = FormState::new(page.l10n, values(&page, &till));
     let action = form.value.action.as_str();
     if action == "keys" {
         drop(editing);
-        let outcome = keys::send(&*page.devices, page.l10n.language(), &till, &form.pairs, &page.principal.name).await;
-        return render(&page, &subject, FormDraft { values: current, outcome: Some(outcome), ..FormDraft::default() })
-            .await;
+        let notice = keys::send(&*page.devices, page.l10n.language(), &till, &form.pairs, &page.principal.name).await;
+        return render(&page, &subject, stored, notice.into()).await;
     }
     if [screens::PAIR, screens::UNPAIR].contains(&action) {
         drop(editing);
-        let draft = FormDraft { values: current, ..FormDraft::default() };
-        return match screens::carry_out(&page, &till, action, &form.screen).await? {
-            Ok(change) => render_after(&page, &subject, draft, change).await,
-            Err(refusal) => render(&page, &subject, FormDraft { outcome: Some(refusal), ..draft }).await,
+        let outcome = match screens::carry_out(&page, &till, action, &form.screen).await? {
+            Ok(screens) => TillOutcome { notice: None, screens },
+            Err(refusal) => refusal.into(),
         };
+        return render(&page, &subject, stored, outcome).await;
     }
     let is_saving = matches!(action, "save" | "print" | "check");
-    if is_saving
-        && let Some(merged) =
-            FormDraft::if_stale(&page.l10n, &all_controls(&page, &till, &current), &current, &form.pairs)
-    {
-        return render(&page, &subject, merged).await;
+    let shown = if is_saving { FormState::new(page.l10n, form.pairs.clone()) } else { stored.clone() };
+    if let Some(merged) = shown.if_stale(&all_fields(&page, &till, &stored), &stored.values) {
+        return render(&page, &subject, merged, TillOutcome::default()).await;
     }
 
-    let result = apply_action(&page, &till, &form).await;
+    let result = apply_action(&page, &till, &form, &shown).await;
     drop(editing);
     match result {
         Ok(saved) if matches!(action, "print" | "check") => {
@@ -245,14 +244,10 @@ pub(super) async fn submit(
                 "print" => devices::test_print(&*page.devices, language, &saved, &page.principal.name).await,
                 _ => devices::test_devices(&*page.devices, language, &saved, &page.principal.name).await,
             };
-            let draft = FormDraft { values: values(&page, &saved), outcome: Some(outcome), ..FormDraft::default() };
-            render(&page, &subject, draft).await
+            render(&page, &subject, FormState::new(page.l10n, values(&page, &saved)), outcome.into()).await
         }
         Ok(_) => Ok(redirect(&format!("{}&done=till-{action}", till_address(TILL, &till)))),
-        Err(rejection) => {
-            let values = if is_saving { form.pairs } else { current };
-            render(&page, &subject, FormDraft::rejected(&page.l10n, values, rejection)?).await
-        }
+        Err(rejection) => render(&page, &subject, shown.refused(rejection), TillOutcome::default()).await,
     }
 }
 
@@ -260,14 +255,15 @@ pub(super) async fn submit(
 async fn apply_action(
     page: &Page<OperateTills, StoresState>,
     till: &TillRecord,
-    form: &Lenient<TillRecordForm>,
-) -> Result<TillRecord, FormRejection> {
+    form: &TillRecordForm,
+    sent: &FormState,
+) -> Result<TillRecord, FormError> {
     let changed = match form.action.as_str() {
-        "save" | "print" | "check" => read(page, till, form).map_err(FormRejection::Mistakes)?,
+        "save" | "print" | "check" => read(page, till, form, sent)?,
         "close" => TillRecord { is_closed: true, ..till.clone() },
         "reopen" => TillRecord { is_closed: false, ..till.clone() },
         "revoke" => revoked(page, till)?,
-        _ => return Err(FormRejection::Failed(HttpError::bad_request(page.tr("unknown-action")))),
+        _ => return Err(FormError::Refused(HttpError::bad_request(page.tr("unknown-action")))),
     };
     page.records.put_till(&page.principal.name, &changed).await?;
     Ok(changed)
@@ -276,20 +272,23 @@ async fn apply_action(
 fn read(
     page: &Page<OperateTills, StoresState>,
     till: &TillRecord,
-    form: &Lenient<TillRecordForm>,
-) -> Result<TillRecord, Vec<ValidationError>> {
+    form: &TillRecordForm,
+    sent: &FormState,
+) -> Result<TillRecord, HttpError> {
     let named = TillRecord { name: form.name.clone(), language: non_empty(&form.language), ..till.clone() };
-    let own_mistake = check_till(&named, &page.records.directory()).err();
-    match (devices::read(&*page.devices, &form.pairs), own_mistake) {
+    let own_refusal = check_till(&named, &page.records.directory())
+        .err()
+        .map(|invalid| FormError::from(invalid).for_page(&page.l10n));
+    match (devices::read(&*page.devices, sent), own_refusal) {
         (Ok(devices), None) => Ok(named.with_devices(devices)),
-        (devices, own) => Err(own.into_iter().chain(devices.err().unwrap_or_default()).collect()),
+        (devices, own) => Err(HttpError::of_fields(own.into_iter().chain(devices.err()).collect())),
     }
 }
 
 /// The record that makes the till's store revoke its keys, whenever it arrives there.
-pub(super) fn revoked(page: &Page<OperateTills, StoresState>, till: &TillRecord) -> Result<TillRecord, FormRejection> {
+pub(super) fn revoked(page: &Page<OperateTills, StoresState>, till: &TillRecord) -> Result<TillRecord, FormError> {
     if is_local(page, till) {
-        return Err(FormRejection::Whole(HttpError::conflict(page.tr("till-is-local"))));
+        return Err(FormError::Refused(HttpError::conflict(page.tr("till-is-local"))));
     }
     // It is later than every other revocation in the store even if the clock was set back.
     let latest_ms = page.records.directory().tills_of(&till.store).filter_map(|till| till.revoked_ms).max();

@@ -2,10 +2,11 @@
 //!
 //! A type that implements [`Record`] joins a node by the row [`feature`]. It then has lasting ids, an archive, a page
 //! with a side sheet, REST routes, the log of changes, a webhook and encrypted secrets, and it comes back after a
-//! restore. A list with pages of its own gets the last four from [`RecordStore`], and one with a table of its own from
-//! [`RecordList::announce`].
+//! restore. A list with several kinds of record is a [`RecordBook`] over a [`RecordStore`], and has the same. One with a
+//! table of its own gets the last four from [`RecordList::announce`].
 
 mod api;
+mod book;
 mod list;
 mod page;
 mod store;
@@ -23,10 +24,15 @@ use web::http_error::HttpError;
 use web::menu::{MenuGroup, MenuItem};
 use web::page::Page;
 use web::rights::RequiredRight;
+use web::routes::GuardedRoute;
 use web::settings_list::ListArea;
 use web::site::Pages;
 use web::texts::{Localizer, Texts};
 
+pub use self::book::{
+    BookPage, ListedRecord, RecordBook, RecordFields, RecordKind, RecordOfKind, RecordSheet, RecordSubject,
+    is_archived, without_archive_mark,
+};
 pub use self::list::{Author, RecordChange, RecordList, RecordState};
 pub use self::store::{OpenList, RecordStore};
 pub use self::typed::{Records, StoredRecord};
@@ -121,12 +127,16 @@ pub fn feature<R: Record, N>() -> Feature<N> {
     Feature::new(recovery, |context, _| Ok(Some(pages(Records::<R>::of(context)))))
 }
 
+/// Returns the page and the REST routes of a list.
+pub fn routes<B: RecordBook>() -> Vec<GuardedRoute> {
+    page::routes::<B>().into_iter().chain(api::routes::<B>()).collect()
+}
+
 fn pages<R: Record>(records: Records<R>) -> Pages {
     let menu = const {
         let ListPlace { href, title, group, position, .. } = R::PLACE;
         &[MenuItem { href, label: title, right: R::Right::RIGHT, group, position }]
     };
-    let routes = || page::routes::<R>().into_iter().chain(api::routes::<R>()).collect();
     let area = ListArea { name: R::LIST.name, title: R::PLACE.title, href: R::PLACE.href, right: R::Right::RIGHT };
-    Pages::new(menu, routes, records).with_list(area)
+    Pages::new(menu, routes::<Records<R>>, records).with_list(area)
 }

@@ -6,6 +6,7 @@ mod form;
 pub mod lenient;
 pub mod picker;
 pub mod stale;
+mod state;
 mod view;
 
 use domain::limits::AMOUNT_MAX;
@@ -20,6 +21,7 @@ use crate::http_error::HttpError;
 use crate::texts::{Language, Localizer};
 
 pub use form::{Button, Form, button};
+pub use state::{FormError, FormState};
 pub use view::render;
 
 const CHECKED: &str = "true";
@@ -84,6 +86,10 @@ pub struct Field {
     pub label: String,
     pub kind: FieldKind,
     help: String,
+    aside: String,
+    placeholder: String,
+    class: &'static str,
+    autocomplete: &'static str,
     /// Starts a group of fields.
     heading: Option<String>,
     is_folded: bool,
@@ -103,6 +109,10 @@ impl Field {
             label: label.into(),
             kind,
             help: String::new(),
+            aside: String::new(),
+            placeholder: String::new(),
+            class: "",
+            autocomplete: "off",
             heading: None,
             is_folded: false,
             value: String::new(),
@@ -117,6 +127,25 @@ impl Field {
     pub fn help(mut self, help: impl Into<String>) -> Field {
         self.help = help.into();
         self
+    }
+
+    /// It stands after the label in a quieter colour.
+    pub fn aside(self, aside: impl Into<String>) -> Field {
+        Field { aside: aside.into(), ..self }
+    }
+
+    pub fn placeholder(self, placeholder: impl Into<String>) -> Field {
+        Field { placeholder: placeholder.into(), ..self }
+    }
+
+    /// A style sheet finds a field that is drawn by itself by this class.
+    pub fn class(self, class: &'static str) -> Field {
+        Field { class, ..self }
+    }
+
+    /// Tells the browser what it may fill in, such as "new-password".
+    pub fn autocomplete(self, autocomplete: &'static str) -> Field {
+        Field { autocomplete, ..self }
     }
 
     /// Gives it room for a path or a web address. A checkbox gets a row of its own.
@@ -207,6 +236,35 @@ pub fn read_struct<T: DeserializeOwned>(l10n: &Localizer, fields: &[Field], sent
     let mut values = read(l10n, fields, sent)?;
     values.retain(|_, value| !value.is_null());
     serde_json::from_value(values.into()).map_err(|error| HttpError::against_rules(as_sentence(&error.to_string())))
+}
+
+/// Reads what a program has sent by the same rules as a form. A field that it leaves out gets its initial value.
+pub fn read_json(
+    l10n: &Localizer,
+    fields: &[Field],
+    sent: &Map<String, Value>,
+) -> Result<Map<String, Value>, HttpError> {
+    if let Some(name) = sent.keys().find(|name| fields.iter().all(|field| field.name != **name)) {
+        return Err(HttpError::bad_request(format!("The record has no field \"{}\".", sheets::excerpt(name))));
+    }
+    let mut form_data = FormData::new();
+    for field in fields {
+        let Some(value) = sent.get(&field.name) else {
+            form_data.extend((!field.value.is_empty()).then(|| (field.name.clone(), field.value.clone())));
+            continue;
+        };
+        let has_its_shape = match field.kind {
+            FieldKind::Flag => value.is_boolean(),
+            FieldKind::Amounts | FieldKind::Texts | FieldKind::Words(_) | FieldKind::Rows(_) => value.is_array(),
+            _ => !value.is_array() && !value.is_object(),
+        };
+        if !has_its_shape && !value.is_null() {
+            return Err(HttpError::bad_request(format!("The field \"{}\" has a value of the wrong type.", field.name)));
+        }
+        form_data.extend(fill(std::slice::from_ref(field), &serde_json::json!({ &field.name: value })));
+    }
+
+    read(l10n, fields, &form_data)
 }
 
 /// Refuses what a struct's own checks have found, with each reason at its field.

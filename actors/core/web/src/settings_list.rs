@@ -41,7 +41,9 @@ pub struct CountedTab {
 }
 
 pub struct SettingsRow {
-    pub link: PageLink,
+    pub name: String,
+    /// An entry of the settings file has none.
+    pub href: Option<String>,
     pub summary: String,
     pub is_open: bool,
 }
@@ -78,6 +80,8 @@ pub struct SettingsList {
     pub rows: Vec<SettingsRow>,
     /// This sentence is shown if there are no rows.
     pub empty: String,
+    /// In place of the sheet, the visitor chooses the kind of a new entry among these.
+    pub kinds: Vec<SettingsRow>,
     pub flash: Flash,
     pub sheet: Option<SideSheet>,
 }

@@ -2,11 +2,13 @@
 
 use actix_web::web::Query;
 use db::QueryExt;
+use program::records::RecordBook;
 use runtime::clock::Clock;
 use sea_orm::DbErr;
 use serde::Deserialize;
 use serde_json::json;
 use web::body::FormBody;
+use web::components::PageLink;
 use web::forms::lenient::Lenient;
 use web::forms::{Form, button};
 use web::http_error::{HttpError, HttpResult};
@@ -16,7 +18,6 @@ use web::rights::OperateNode;
 use web::table::{Cell, TableOf};
 use web::texts::Localizer;
 
-use super::channels;
 use crate::channel::SIGN_IN_CODES;
 use crate::events::WebhookEvent;
 use crate::outbox::{DeliveryFilter, DeliverySummary};
@@ -30,7 +31,6 @@ pub(super) struct DeliveriesQuery {
     #[serde(rename = "only")]
     only_failed: bool,
     done: bool,
-    saved: bool,
 }
 
 #[derive(Deserialize)]
@@ -53,14 +53,17 @@ pub(super) async fn page(page: Page<OperateNode, SavedReports>, query: Query<Len
     let filter = if query.only_failed { DeliveryFilter::Failed } else { DeliveryFilter::All };
     let rows = page.outbox.newest(filter).await.map_err(HttpError::internal)?;
 
-    let panels = channels::panels(&page).await.map_err(HttpError::internal)?;
+    page.outbox.channels.reload().await.map_err(HttpError::internal)?;
     let mut list = list_section(l10n, &page.clock, rows, filter);
     let has_channel = page.outbox.sends_mail() || !page.outbox.channels.settings().webhooks.is_empty();
     list.filter = has_channel.then(|| actions_form(l10n));
     let sections = vec![list];
-    let done_key = if query.saved { "done-save" } else { "queued-now" };
-    let flash = Flash::done((query.done || query.saved).then(|| l10n.tr(done_key)));
-    page.render_sheet(&l10n.tr("deliveries"), PATH, &PageLayout { flash, panels, sections, ..PageLayout::default() })
+    let flash = Flash::done(query.done.then(|| l10n.tr("queued-now")));
+    let actions = Vec::from_iter(
+        page.link("channels-title", SavedReports::PLACE.href.to_owned())
+            .map(|(label, href)| PageLink::new(label, href)),
+    );
+    page.render_sheet(&l10n.tr("deliveries"), PATH, &PageLayout { flash, actions, sections, ..PageLayout::default() })
 }
 
 fn state_cell(l10n: &Localizer, clock: &Clock, delivery: &DeliverySummary) -> Cell {

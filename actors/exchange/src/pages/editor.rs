@@ -1,183 +1,158 @@
-//! Adds, changes and removes a partner. Its name and format stay, because its journal depends on them.
+//! The list in which partners are set up. A partner's short name and format stay, because its journal depends on them.
 
-use actix_web::web::Query;
-use program::records::Author;
+use domain::validation::check_text;
+use program::records::{
+    Author, BookPage, ListPlace, ListedRecord, RecordBook, RecordFields, RecordKind, RecordList, RecordOfKind,
+    RecordSheet, RecordState, RecordSubject, RecordUse,
+};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use web::address::with_query;
-use web::body::FormBody;
-use web::components::{Panel, PanelRow};
-use web::forms::lenient::{EditAction, Lenient};
-use web::forms::{self, Field, FieldKind, Form, FormData, button};
-use web::http_error::{HttpError, HttpResult};
-use web::page::Page;
-use web::page_layout::{Flash, PageLayout, Section, redirect};
+use web::forms::{self, Field, FieldKind};
+use web::http_error::HttpError;
+use web::menu::MenuGroup;
 use web::rights::ConnectSystems;
 
-use super::inputs::{self, PartnerInput, PartnerInputGroup};
+use super::inputs::{self, PartnerInput};
 use super::partner_form::PartnerSurroundings;
 use super::{JOURNAL, PARTNER, PATH};
 use crate::format::set_option;
 use crate::formats;
 use crate::partner::Exchange;
-use crate::partner_book::{PARTNERS_MAX, PartnerEdit, PartnerEditError};
+use crate::partner_book::{PARTNERS, PARTNERS_MAX, PartnerEditError};
 use crate::settings::{NAME_BYTES_MAX, PartnerAccessError, PartnerSettings, is_partner_name};
 
-type EditorPage = Page<ConnectSystems, Exchange>;
+const TITLE_CHARS_MAX: usize = 60;
 
-/// Its other fields depend on the partner's format.
-#[derive(Deserialize)]
-pub(super) struct PartnerForm {
-    #[serde(rename = "do")]
-    action: EditAction,
-    name: String,
+type EditorPage = BookPage<Exchange>;
+
+fn format_of(page: &EditorPage, subject: RecordSubject<'_>) -> Result<&'static str, HttpError> {
+    let format = formats::names().into_iter().find(|known| *known == subject.kind);
+    format.ok_or_else(|| HttpError::not_found(page.tr("partner-unknown")))
 }
 
-/// It names either a stored partner, or the format of a new one.
-#[derive(Deserialize)]
-pub(super) struct PartnerEditorQuery {
-    partner: String,
-    kind: String,
+fn all_inputs(format: &'static str) -> impl Iterator<Item = PartnerInput> {
+    inputs::of_format(format).into_iter().flat_map(|group| group.inputs)
 }
 
-struct OpenPartner {
-    /// A new partner has no name, and its stored value is null.
-    name: String,
-    stored: Value,
-    format: &'static str,
-    groups: Vec<PartnerInputGroup>,
-}
+impl RecordBook for Exchange {
+    type Right = ConnectSystems;
+    type Shown = RecordOfKind;
 
-pub(super) async fn page(page: EditorPage, query: Query<Lenient<PartnerEditorQuery>>) -> HttpResult {
-    if query.partner.is_empty() && query.kind.is_empty() {
-        return choose_format(&page);
-    }
-    OpenPartner::find(&page, &query).await?.render(&page, Flash::default())
-}
+    const LIST: RecordList = PARTNERS;
+    const PLACE: ListPlace = ListPlace {
+        href: PARTNER,
+        api_list: "/api/v1/partners",
+        api_record: "/api/v1/partners/{id}",
+        group: MenuGroup::Connections,
+        position: 10,
+        icon: "plug",
+        title: "partners-title",
+        note: "partners-note",
+        empty: "partners-none",
+        add: "partner-add",
+    };
+    const MENU_HREF: &'static str = PATH;
+    const ID_PARAMETER: &'static str = "partner";
+    const REMOVES_USED: bool = true;
 
-fn choose_format(page: &EditorPage) -> HttpResult {
-    let rows = formats::names().into_iter().map(|name| PanelRow {
-        title: page.tr(&format!("format-{name}")),
-        note: page.tr(&format!("format-{name}-about")),
-        href: with_query(PARTNER, [("kind", name)]),
-        ..PanelRow::default()
-    });
-    let panels = vec![Panel { title: page.tr("format-question"), rows: rows.collect(), ..Panel::default() }];
-    page.render_sheet(&page.tr("partner-add"), PATH, &PageLayout { panels, ..PageLayout::default() })
-}
-
-pub(super) async fn save(
-    page: EditorPage,
-    query: Query<Lenient<PartnerEditorQuery>>,
-    FormBody(sent): FormBody<Lenient<PartnerForm>>,
-) -> HttpResult {
-    let open = OpenPartner::find(&page, &query).await?;
-    if let Some(stale) = open.form(&page).stale(&page.l10n, &sent.pairs).filter(|_| !open.is_new()) {
-        return open.render(&page, stale);
-    }
-    match open.store(&page, &sent).await {
-        Ok(next) => Ok(redirect(&next)),
-        Err(refusal) => open.render(&page, Flash::refused(refusal, sent.pairs)),
-    }
-}
-
-impl OpenPartner {
-    async fn find(page: &EditorPage, query: &PartnerEditorQuery) -> Result<OpenPartner, HttpError> {
-        let name = query.partner.clone();
-        let stored = page.book.stored().await.map_err(HttpError::internal)?.remove(&name).unwrap_or_default();
-        let wanted = if name.is_empty() { Some(query.kind.as_str()) } else { stored["format"].as_str() };
-        let format = formats::names().into_iter().find(|known| Some(*known) == wanted && !page.book.is_in_file(&name));
-        let format = format.ok_or_else(|| HttpError::not_found(page.tr("partner-unknown")))?;
-        Ok(OpenPartner { name, stored, format, groups: inputs::of_format(format) })
-    }
-
-    fn is_new(&self) -> bool {
-        self.stored.is_null()
-    }
-
-    fn inputs(&self) -> impl Iterator<Item = &PartnerInput> {
-        self.groups.iter().flat_map(|group| &group.inputs)
-    }
-
-    fn fields(&self, page: &EditorPage) -> Vec<Field> {
-        let name = Field::new("name", page.tr("input-name"), FieldKind::Text).help(page.tr("input-name-help"));
-        let mut fields = vec![name.fixed(!self.is_new()).heading(page.tr(&format!("format-{}", self.format)))];
-        for (group_index, group) in self.groups.iter().enumerate() {
-            for (index, input) in group.inputs.iter().enumerate() {
-                let field = input.field(&page.l10n, input.stored_in(&self.stored));
-                let begins_fold = group_index > 0 && index == 0;
-                fields.push(if begins_fold { field.folded(page.tr(&format!("inputs-{}", group.name))) } else { field });
+    async fn list(page: &EditorPage) -> Result<Vec<ListedRecord>, HttpError> {
+        let row = |id: &str, title: Option<&str>, format: &str, stored| ListedRecord {
+            id: id.to_owned(),
+            kind: format.to_owned(),
+            name: title.unwrap_or(id).to_owned(),
+            summary: page.tr(&format!("format-{format}")),
+            stored,
+        };
+        let of_file = page.book.of_file.0.iter();
+        let mut all =
+            Vec::from_iter(of_file.map(|(name, own)| row(name, own.title.as_deref(), &own.format, Value::Null)));
+        for (name, stored) in page.book.stored().await.map_err(HttpError::internal)? {
+            if !page.book.is_in_file(&name) {
+                all.push(row(
+                    &name,
+                    stored["title"].as_str(),
+                    stored["format"].as_str().unwrap_or_default(),
+                    stored.clone(),
+                ));
             }
         }
-        fields
+        Ok(all)
     }
 
-    fn form(&self, page: &EditorPage) -> Form {
-        let mut values =
-            Value::from_iter(self.inputs().map(|input| (&input.path, input.shown(input.stored_in(&self.stored)))));
-        values["name"] = json!(self.name);
-        let mut buttons = vec![button("save", page.tr("save"))];
-        if self.is_new() {
+    fn kinds(page: &EditorPage, _: &[ListedRecord]) -> Vec<RecordKind> {
+        let offer = |name| RecordKind {
+            name,
+            title: page.tr(&format!("format-{name}")),
+            about: page.tr(&format!("format-{name}-about")),
+        };
+        formats::names().into_iter().map(offer).collect()
+    }
+
+    fn sheet(page: &EditorPage, subject: RecordSubject<'_>) -> Result<RecordSheet, HttpError> {
+        let format = format_of(page, subject)?;
+        let stored = subject.stored();
+        let name = Field::new("name", page.tr("input-name"), FieldKind::Text).help(page.tr("input-name-help"));
+        let title = Field::new("title", page.tr("record-title"), FieldKind::Text).optional();
+        let mut fields = vec![name.fixed(subject.before.is_some()), title];
+        let mut values = json!({ "name": subject.before.map(|before| &before.id), "title": stored["title"] });
+        for (group_index, group) in inputs::of_format(format).iter().enumerate() {
+            for (index, input) in group.inputs.iter().enumerate() {
+                let field = input.field(&page.l10n, input.stored_in(stored));
+                let begins_fold = group_index > 0 && index == 0;
+                fields.push(if begins_fold { field.folded(page.tr(&format!("inputs-{}", group.name))) } else { field });
+                values[&input.path] = input.shown(input.stored_in(stored));
+            }
+        }
+        if subject.before.is_none() {
             // Otherwise the first export would bring all history to a system that may have it already.
             values["since"] = json!(page.clock.now().date_naive());
             values["every_s"] = json!(PartnerSettings::default().every_s);
-        } else {
-            buttons.push(button("remove", page.tr("partner-remove")).asks(page.tr("partner-remove-question")));
         }
-        let address = with_query(PARTNER, [("partner", self.name.as_str()), ("kind", self.format)]);
-        Form::post("", address, buttons).fields(self.fields(page)).editing(&values)
+        let note = if format == formats::transit::KIND.name { "partner-databases" } else { "partner-places" };
+        Ok(RecordSheet { fields, values, notes: vec![page.tr(note)], actions: Vec::new() })
     }
 
-    fn render(&self, page: &EditorPage, flash: Flash) -> HttpResult {
-        let title = if self.is_new() {
-            page.tr("partner-add")
-        } else {
-            page.l10n.tr_with("partner-title", [("partner", self.name.as_str().into())])
-        };
-        let note = if self.format == formats::transit::KIND.name { "partner-databases" } else { "partner-places" };
-        let mut section = Section::new(&title).note(page.tr(note));
-        section.forms.push(self.form(page));
-        page.render_sheet(&title, PATH, &PageLayout { flash, sections: vec![section], ..PageLayout::default() })
-    }
-
-    fn read(&self, page: &EditorPage, sent: &FormData) -> Result<Value, HttpError> {
+    fn read(page: &EditorPage, subject: RecordSubject<'_>, fields: RecordFields) -> Result<RecordState, HttpError> {
         let l10n = &page.l10n;
-        let typed = forms::read(l10n, &self.fields(page), sent)?;
-        let schemes = formats::make(self.format, Map::new()).map_err(HttpError::internal)?.schemes();
+        let format = format_of(page, subject)?;
+        let typed = Value::from(fields);
+        let id = subject.before.map(|before| before.id.clone()).or(forms::cell(&typed, "name")).unwrap_or_default();
+        if !is_partner_name(&id) {
+            let reason = l10n.tr_with("partner-bad-name", [("max", NAME_BYTES_MAX.into())]);
+            return Err(HttpError::about_field("name", &reason));
+        }
+        let schemes = formats::make(format, Map::new()).map_err(HttpError::internal)?.schemes();
         let around = PartnerSurroundings { directory: &page.site.directory(), data_folder: &page.book.folder, schemes };
 
-        let mut settings = Map::from_iter([("format".to_owned(), self.format.into())]);
-        for input in self.inputs() {
-            let value = input.read(&typed[&input.path], input.stored_in(&self.stored), &around).map_err(|invalid| {
-                HttpError::invalid_field(l10n, &input.path, &input.label(l10n), &forms::explain(l10n, &invalid))
-            })?;
+        let mut settings = Map::from_iter([("format".to_owned(), format.into())]);
+        if let Some(title) = forms::cell(&typed, "title") {
+            check_text("title", &title, TITLE_CHARS_MAX)
+                .map_err(|invalid| forms::FormError::from(invalid).for_page(l10n))?;
+            settings.insert("title".to_owned(), title.into());
+        }
+        for input in all_inputs(format) {
+            let value =
+                input.read(&typed[&input.path], input.stored_in(subject.stored()), &around).map_err(|invalid| {
+                    HttpError::invalid_field(l10n, &input.path, &input.label(l10n), &forms::explain(l10n, &invalid))
+                })?;
             if !value.is_null() {
                 set_option(&mut settings, &input.path, value);
             }
         }
-        drop_unused_secrets(&mut settings, sent);
+        drop_unused_secrets(&mut settings, &typed);
         let parsed =
             PartnerSettings::deserialize(&settings).map_err(|error| HttpError::against_rules(error.to_string()))?;
         parsed.check_access().map_err(|error| HttpError::against_rules(page.tr(access_text_key(error))))?;
-        Ok(settings.into())
+        Ok(RecordState { id, stored: settings.into() })
     }
 
-    /// Returns the address to go on to.
-    async fn store(&self, page: &EditorPage, sent: &Lenient<PartnerForm>) -> Result<String, HttpError> {
+    async fn put(page: &EditorPage, before: Option<&ListedRecord>, after: RecordState) -> Result<(), HttpError> {
         let l10n = &page.l10n;
-        let name = if self.is_new() { sent.name.as_str() } else { &self.name };
-        if !is_partner_name(name) {
-            let reason = l10n.tr_with("partner-bad-name", [("max", NAME_BYTES_MAX.into())]);
-            return Err(HttpError::about_field("name", &reason));
-        }
-        let is_removal = sent.action == EditAction::Remove && !self.is_new();
-        let after = if is_removal { Value::Null } else { self.read(page, &sent.pairs)? };
-
-        let edit = PartnerEdit { name, before: &self.stored, after };
-        let author = Author { who: &page.principal.name, at_ms: page.clock.now_ms() };
-        page.book.apply(edit, author).await.map_err(|error| match error {
+        let stored = before.map_or(&Value::Null, |before| &before.stored);
+        page.book.apply(stored, after, Author::of(page)).await.map_err(|error| match error {
             PartnerEditError::Conflict => {
-                HttpError::conflict(page.tr(if self.is_new() { "partner-taken" } else { "stale-form" }))
+                HttpError::conflict(page.tr(if before.is_none() { "partner-taken" } else { "stale-form" }))
             }
             PartnerEditError::TooMany => {
                 HttpError::against_rules(l10n.tr_with("partner-too-many", [("max", PARTNERS_MAX.into())]))
@@ -187,18 +162,26 @@ impl OpenPartner {
             }
             PartnerEditError::Database(error) => HttpError::internal(error),
         })?;
-        page.reload().await.map_err(HttpError::internal)?;
-        Ok(if is_removal { PATH.to_owned() } else { with_query(JOURNAL, [("partner", name), ("done", "save")]) })
+        page.reload().await.map_err(HttpError::internal)
+    }
+
+    async fn uses(page: &EditorPage, record: &ListedRecord) -> Result<Vec<RecordUse>, HttpError> {
+        let count = usize::from(page.partner(&record.id).is_some());
+        Ok(vec![RecordUse {
+            text: "journal-title",
+            count,
+            href: with_query(JOURNAL, [("partner", record.id.as_str())]),
+        }])
     }
 }
 
 /// A stored password goes with its user, and a token gives way to a user. What was typed just now is never dropped.
-fn drop_unused_secrets(settings: &mut Map<String, Value>, sent: &FormData) {
+fn drop_unused_secrets(settings: &mut Map<String, Value>, typed: &Value) {
     let mut unused = vec![if settings.contains_key("remote_user") { "remote_token" } else { "remote_password" }];
     if !settings.contains_key("user") {
         unused.push("password");
     }
-    for secret in unused.into_iter().filter(|secret| forms::text(sent, secret).is_empty()) {
+    for secret in unused.into_iter().filter(|secret| typed[secret].is_null()) {
         settings.remove(secret);
     }
 }

@@ -18,7 +18,7 @@ pub(super) async fn partners(l10n: &Localizer, partners: &[Partner]) -> anyhow::
         rows.push((partner, partner.status().await?));
     }
     Ok(TableOf::new(l10n.tr("partners-title"), rows)
-        .text(l10n.tr("partner-name"), |(partner, _)| Cell::link(&partner.name, address(JOURNAL, partner)))
+        .text(l10n.tr("partner-name"), |(partner, _)| Cell::link(partner.title(), address(JOURNAL, partner)))
         .text(l10n.tr("exchange-state"), |(_, status)| condition(l10n, status))
         .number(l10n.tr("partner-waiting"), |(_, status)| l10n.count(status.waiting))
         .text(l10n.tr("partner-last-sent"), |(partner, status)| time(l10n, partner, status.last_sent_ms))

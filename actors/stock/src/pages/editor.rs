@@ -184,7 +184,7 @@ async fn header_fields(context: &StockContext, draft: &StockDocument) -> Result<
     let kind = draft.kind;
     let mut fields = Vec::new();
     if kind.has_supplier() {
-        let choices = suppliers::choices(context, &crate::suppliers::all(context.db()).await?);
+        let choices = suppliers::choices_in_use(context, &crate::suppliers::all(context.db()).await?, &draft.party);
         fields.push(context.field("supplier", FieldKind::Choice(choices)));
     }
     if kind == StockDocumentKind::Transfer {

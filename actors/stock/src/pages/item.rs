@@ -297,7 +297,7 @@ async fn terms(
 
 fn terms_form(context: &StockContext, terms: SupplyTerms, suppliers: &BTreeMap<String, Supplier>) -> Form {
     let text = |quantity: Option<Quantity>| quantity.map(|quantity| quantity.to_string()).unwrap_or_default();
-    let choices = super::suppliers::choices(context, suppliers);
+    let choices = super::suppliers::choices_in_use(context, suppliers, terms.supplier.as_deref().unwrap_or_default());
     let fields = vec![
         context.field("supplier", FieldKind::Choice(choices)).with(terms.supplier.unwrap_or_default()),
         context.field("pack", FieldKind::Price).with(text(terms.pack)),

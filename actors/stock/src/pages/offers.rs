@@ -45,7 +45,7 @@ pub(super) async fn of_item(context: &StockContext, item: &str) -> Result<Sectio
 
 fn form(context: &StockContext, known: &BTreeMap<String, Supplier>) -> Form {
     let fields = vec![
-        context.field("supplier", FieldKind::Choice(super::suppliers::choices(context, known))),
+        context.field("supplier", FieldKind::Choice(super::suppliers::choices_in_use(context, known, ""))),
         context.field("article", FieldKind::Text),
         context.field("buying_unit", FieldKind::Price),
         context.field("agreed_price", FieldKind::Price),

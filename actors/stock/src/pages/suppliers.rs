@@ -22,6 +22,7 @@ use crate::suppliers::Supplier;
 #[derive(Deserialize)]
 pub(super) struct SupplierQuery {
     id: String,
+    archived: bool,
 }
 
 /// The forms of a supplier and of a warehouse are sent to the same address.
@@ -44,6 +45,8 @@ pub(super) struct SupplierForm {
 #[serde(rename_all = "snake_case")]
 enum SupplierAction {
     Warehouse,
+    Archive,
+    Unarchive,
     #[serde(other)]
     Supplier,
 }
@@ -60,6 +63,16 @@ pub(super) fn choices(context: &StockContext, suppliers: &BTreeMap<String, Suppl
     choices
 }
 
+/// Leaves out those that are archived, except the one that is `chosen` already.
+pub(super) fn choices_in_use(
+    context: &StockContext,
+    suppliers: &BTreeMap<String, Supplier>,
+    chosen: &str,
+) -> Vec<Choice> {
+    let is_offered = |id: &str| id == chosen || suppliers.get(id).is_none_or(|supplier| !supplier.is_archived);
+    choices(context, suppliers).into_iter().filter(|choice| is_offered(&choice.value)).collect()
+}
+
 pub(super) async fn page(
     page: Page<ViewStock, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
@@ -71,7 +84,8 @@ pub(super) async fn page(
 
 async fn draw(context: &StockContext, query: &SupplierQuery) -> PageResult {
     let suppliers = crate::suppliers::all(context.db()).await?;
-    let sorted = by_name(&suppliers);
+    let mut sorted = by_name(&suppliers);
+    sorted.retain(|supplier| supplier.is_archived == query.archived);
     let may_manage = context.principal.may(ManageStock);
     let table = ReportBuilder::new(&sorted)
         .text("name", |supplier| &supplier.name)
@@ -94,7 +108,7 @@ async fn draw(context: &StockContext, query: &SupplierQuery) -> PageResult {
     }
 
     let link = |row: usize| Some(with_query(SUPPLIERS, [("id", sorted[row].id.as_str())]));
-    let list = Section::new(context.tr("tab-suppliers")).table_of(
+    let mut list = Section::new(context.tr("tab-suppliers")).table_of(
         &context.l10n,
         &table,
         usize::MAX,
@@ -102,7 +116,11 @@ async fn draw(context: &StockContext, query: &SupplierQuery) -> PageResult {
         link,
     );
 
-    let mut sections = vec![list.files(SUPPLIERS)];
+    let address = |is_archive| with_query(SUPPLIERS, [("archived", if is_archive { "true" } else { "" })]);
+    let view = |is_archive, label| (context.tr(label), address(is_archive), is_archive == query.archived);
+    list.switch = vec![view(false, "record-in-use"), view(true, "record-archived")];
+
+    let mut sections = vec![list.files(&address(query.archived))];
     if may_manage {
         sections.push(supplier_section(context, None));
         sections.push(warehouse_section(context));
@@ -128,7 +146,15 @@ fn supplier_section(context: &StockContext, edited: Option<&Supplier>) -> Sectio
     ];
 
     let mut section = Section::new(context.tr(if edited.is_some() { "edit" } else { "new-supplier" }));
-    let form = Form::post("", context.current_address(), vec![button("supplier", context.tr("save"))]);
+    let mut buttons = vec![button("supplier", context.tr("save"))];
+    buttons.extend(edited.map(|supplier| {
+        if supplier.is_archived {
+            button("unarchive", context.tr("record-unarchive"))
+        } else {
+            button("archive", context.tr("record-archive"))
+        }
+    }));
+    let form = Form::post("", context.current_address(), buttons);
     let form = if edited.is_some() { form } else { form.main_action(context.tr("new-supplier")) };
     section.forms.push(form.fields(fields));
     section
@@ -161,7 +187,12 @@ pub(super) async fn act(
 async fn save(context: &StockContext, query: &SupplierQuery, form: &SupplierForm) -> Result<String, StockError> {
     if form.action == SupplierAction::Warehouse {
         context.visitors_stock().add_warehouse(&form.warehouse).await?;
+    } else if form.action != SupplierAction::Supplier {
+        let stored = crate::suppliers::get(context.db(), &query.id).await?;
+        let is_archived = form.action == SupplierAction::Archive;
+        context.visitors_stock().put_supplier(Supplier { is_archived, ..stored }).await?;
     } else {
+        let stored = crate::suppliers::get(context.db(), &query.id).await;
         let days =
             |name, text| cell::optional(name, text, |text| cell::whole(text, u32::MAX)).map(Option::unwrap_or_default);
         let supplier = Supplier {
@@ -174,6 +205,7 @@ async fn save(context: &StockContext, query: &SupplierQuery, form: &SupplierForm
             payment_days: cell::optional("payment_days", &form.payment_days, |text| cell::whole(text, u32::MAX))?,
             lead_days: days("lead_days", &form.lead_days)?,
             interval_days: days("interval_days", &form.interval_days)?,
+            is_archived: stored.is_ok_and(|stored| stored.is_archived),
         };
         context.visitors_stock().put_supplier(supplier).await?;
     }

@@ -4,24 +4,24 @@ use actix_web::HttpResponse;
 use actix_web::web::Path;
 use schemars::JsonSchema;
 use serde::Serialize;
-use serde_json::{Map, Value};
+use serde_json::Value;
 use web::body::{Json, malformed};
+use web::forms;
 use web::http_error::HttpError;
 use web::rights::RequiredRight;
 use web::routes::GuardedRoute;
 use web::routes::api::{JsonResponse, JsonResult, delete, get, post, put};
 
+use super::book::{self, RemovalOutcome};
 use super::list::ARCHIVED;
-use super::page::author;
-use super::typed::{ListChangeError, RemovalOutcome};
-use super::{Record, RecordsPage, StoredRecord};
+use super::{BookPage, ListedRecord, RecordBook, RecordFields, RecordSubject};
 
-type RecordFields = Map<String, Value>;
+const KIND: &str = "kind";
 
 #[derive(Serialize, JsonSchema)]
 #[schemars(inline)]
 struct RecordListing<R> {
-    /// They are in the order in which they were added. Secrets are left out.
+    /// Secrets are left out.
     records: Vec<R>,
 }
 
@@ -31,74 +31,90 @@ struct RemovalAnswer {
     outcome: RemovalOutcome,
 }
 
-pub(super) fn routes<R: Record>() -> Vec<GuardedRoute> {
-    let right = Some(R::Right::RIGHT);
+pub(super) fn routes<B: RecordBook>() -> Vec<GuardedRoute> {
+    let right = Some(B::Right::RIGHT);
+    let replacing = "Change, rename or archive a record; a secret that is left out stays";
     vec![
-        get(R::PLACE.api_list, right, list::<R>, "List the records, also those that are archived"),
-        post(R::PLACE.api_list, right, add::<R>, "Add a record").documented(|route| route.body::<StoredRecord<R>>()),
-        get(R::PLACE.api_record, right, read::<R>, "Read a record"),
-        put(
-            R::PLACE.api_record,
-            right,
-            replace::<R>,
-            "Change, rename or archive a record; a secret that is left out stays",
-        )
-        .documented(|route| route.body::<StoredRecord<R>>()),
-        delete(R::PLACE.api_record, right, remove::<R>, "Remove a record, or archive it if anything refers to it"),
+        get(B::PLACE.api_list, right, list::<B>, "List the records, also those that are archived"),
+        post(B::PLACE.api_list, right, add::<B>, "Add a record").documented(|route| route.body::<B::Shown>()),
+        get(B::PLACE.api_record, right, read::<B>, "Read a record"),
+        put(B::PLACE.api_record, right, replace::<B>, replacing).documented(|route| route.body::<B::Shown>()),
+        delete(B::PLACE.api_record, right, remove::<B>, "Remove a record, or archive it if anything refers to it"),
     ]
 }
 
-fn refusal<R: Record>(page: &RecordsPage<R>) -> impl Fn(ListChangeError) -> HttpError {
-    move |error| error.refusal(&page.l10n, &[])
+fn shown<B: RecordBook>(page: &BookPage<B>, record: &ListedRecord) -> Result<RecordFields, HttpError> {
+    let sheet = B::sheet(page, record.subject())?;
+    let value_of = |field: forms::Field| Some((field.name.clone(), sheet.values.get(&field.name)?.clone()));
+    let mut shown: RecordFields = sheet.fields.into_iter().filter_map(value_of).collect();
+    shown.insert("id".to_owned(), record.id.clone().into());
+    shown.insert(ARCHIVED.to_owned(), record.is_archived().into());
+    shown.extend((!record.kind.is_empty()).then(|| (KIND.to_owned(), record.kind.clone().into())));
+    Ok(shown)
 }
 
-fn answer<R: Record>(stored: &StoredRecord<R>) -> JsonResponse<StoredRecord<R>> {
-    JsonResponse::unchecked(HttpResponse::Ok().json(stored.without_secrets()))
+async fn answer<B: RecordBook>(page: &BookPage<B>, id: &str) -> JsonResult<B::Shown> {
+    let record = book::find(page, id).await?;
+    Ok(JsonResponse::unchecked(HttpResponse::Ok().json(shown(page, &record)?)))
 }
 
-/// The result has a new id. A field that the record lacks is refused, because it is probably misspelt.
-fn parse<R: Record>(mut fields: RecordFields) -> Result<StoredRecord<R>, HttpError> {
-    fields.remove("id");
-    let archived = fields.remove(ARCHIVED).unwrap_or(Value::Bool(false));
-    let is_archived = serde_json::from_value(archived).map_err(|error| malformed(&error))?;
-    let schema = schemars::schema_for!(R);
-    if let Some(name) = fields.keys().find(|name| schema.as_value()["properties"].get(name.as_str()).is_none()) {
-        return Err(HttpError::bad_request(format!("The record has no field \"{}\".", sheets::excerpt(name))));
+async fn save<B: RecordBook>(
+    page: &BookPage<B>,
+    subject: RecordSubject<'_>,
+    mut sent: RecordFields,
+) -> JsonResult<B::Shown> {
+    sent.remove("id");
+    if !subject.kind.is_empty() {
+        sent.remove(KIND);
     }
-    let record = serde_json::from_value(fields.into()).map_err(|error| malformed(&error))?;
-    Ok(StoredRecord { is_archived, ..StoredRecord::new(record) })
+    let archived = sent.remove(ARCHIVED).unwrap_or(Value::Bool(false));
+    let is_archived = serde_json::from_value(archived).map_err(|error| malformed(&error))?;
+    let mut sheet = B::sheet(page, subject)?;
+    for field in &mut sheet.fields {
+        // A program knows a field by its name.
+        field.label.clone_from(&field.name);
+        if let Some(usual) = sheet.values.get(&field.name).filter(|_| subject.before.is_none()) {
+            sent.entry(&field.name).or_insert_with(|| usual.clone());
+        }
+    }
+
+    let fields = forms::read_json(&page.l10n, &sheet.fields, &sent)?;
+    let after = B::read(page, subject, fields)?.archived_if(is_archived);
+    let id = after.id.clone();
+    B::put(page, subject.before, after).await?;
+    answer(page, &id).await
 }
 
-async fn list<R: Record>(page: RecordsPage<R>) -> JsonResult<RecordListing<StoredRecord<R>>> {
-    let all = page.all().await.map_err(HttpError::internal)?;
-    let listing = RecordListing { records: all.iter().map(StoredRecord::without_secrets).collect() };
+async fn list<B: RecordBook>(page: BookPage<B>) -> JsonResult<RecordListing<B::Shown>> {
+    let all = B::list(&page).await?;
+    let records = all.iter().filter(|record| !record.stored.is_null()).map(|record| shown(&page, record));
+    let listing = RecordListing { records: records.collect::<Result<_, _>>()? };
     Ok(JsonResponse::unchecked(HttpResponse::Ok().json(listing)))
 }
 
-async fn read<R: Record>(page: RecordsPage<R>, id: Path<String>) -> JsonResult<StoredRecord<R>> {
-    Ok(answer(&page.get(&id).await.map_err(refusal(&page))?))
+async fn read<B: RecordBook>(page: BookPage<B>, id: Path<String>) -> JsonResult<B::Shown> {
+    answer(&page, &id).await
 }
 
-async fn add<R: Record>(page: RecordsPage<R>, Json(fields): Json<RecordFields>) -> JsonResult<StoredRecord<R>> {
-    let stored = parse(fields)?;
-    page.save(author(&page), &stored).await.map_err(refusal(&page))?;
-    Ok(answer(&stored))
+async fn add<B: RecordBook>(page: BookPage<B>, Json(sent): Json<RecordFields>) -> JsonResult<B::Shown> {
+    let kinds = Vec::from_iter(B::kinds(&page, &[]).iter().map(|known| known.name));
+    let kind = sent.get(KIND).filter(|_| !kinds.is_empty()).and_then(Value::as_str).unwrap_or_default().to_owned();
+    if !kinds.is_empty() && !kinds.contains(&kind.as_str()) {
+        let names = kinds.join(", ");
+        return Err(HttpError::bad_request(format!("The field \"kind\" must be one of: {names}.")).into());
+    }
+    save(&page, RecordSubject { kind: &kind, before: None }, sent).await
 }
 
-async fn replace<R: Record>(
-    page: RecordsPage<R>,
+async fn replace<B: RecordBook>(
+    page: BookPage<B>,
     id: Path<String>,
-    Json(mut fields): Json<RecordFields>,
-) -> JsonResult<StoredRecord<R>> {
-    let before = page.get(&id).await.map_err(refusal(&page))?;
-    before.keep_secrets(&mut fields);
-    let stored = StoredRecord { id: before.id, ..parse(fields)? };
-    page.save(author(&page), &stored).await.map_err(refusal(&page))?;
-    Ok(answer(&stored))
+    Json(sent): Json<RecordFields>,
+) -> JsonResult<B::Shown> {
+    save(&page, book::find(&page, &id).await?.subject(), sent).await
 }
 
-async fn remove<R: Record>(page: RecordsPage<R>, id: Path<String>) -> JsonResult<RemovalAnswer> {
-    let stored = page.get(&id).await.map_err(refusal(&page))?;
-    let outcome = page.remove(author(&page), stored).await.map_err(refusal(&page))?;
+async fn remove<B: RecordBook>(page: BookPage<B>, id: Path<String>) -> JsonResult<RemovalAnswer> {
+    let outcome = book::remove(&page, &book::find(&page, &id).await?).await?;
     Ok(JsonResponse::ok(&RemovalAnswer { outcome }))
 }

@@ -5,6 +5,7 @@ use db::trail::Redo;
 use sea_orm::{DatabaseTransaction, DbErr};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
+use web::page::Page;
 
 use crate::events::{Event, EventKind, EventPublisher};
 
@@ -15,7 +16,7 @@ pub(super) const ARCHIVED: &str = "archived";
 pub struct RecordList {
     /// It names the list in the database, in the trail and for webhooks, so it never changes.
     pub name: &'static str,
-    log_area: &'static str,
+    pub(super) log_area: &'static str,
     pub(super) secrets: &'static [&'static str],
     pub(super) gives_access: bool,
     describe: fn(&mut Map<String, Value>),
@@ -26,6 +27,12 @@ pub struct Author<'a> {
     /// It is empty for a command.
     pub who: &'a str,
     pub at_ms: i64,
+}
+
+impl Author<'_> {
+    pub fn of<R, G>(page: &Page<R, G>) -> Author<'_> {
+        Author { who: &page.principal.name, at_ms: page.site.clock.now_ms() }
+    }
 }
 
 /// Null stands for a record that does not exist.

@@ -9,15 +9,17 @@ use domain::validation_error;
 use schemars::JsonSchema;
 use sea_orm::DbErr;
 use serde::Serialize;
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 use uuid::Uuid;
-use web::forms::{self, Field};
+use web::forms::{self, Field, FormData};
 use web::http_error::HttpError;
 use web::page::AppState;
-use web::texts::{Localizer, Texts};
+use web::texts::Texts;
 
-use super::list::ARCHIVED;
-use super::{Author, Record, RecordStore, RecordUse};
+use super::{
+    ActionOutcome, Author, ListPlace, ListedRecord, Record, RecordBook, RecordFields, RecordList, RecordSheet,
+    RecordState, RecordStore, RecordSubject, RecordUse, RecordsPage, is_archived, without_archive_mark,
+};
 use crate::feature::NodeContext;
 
 const NAME_CHARS_MAX: usize = 60;
@@ -43,87 +45,20 @@ pub struct StoredRecord<R> {
     pub record: R,
 }
 
-#[derive(Debug)]
-pub(super) enum ListChangeError {
-    Unknown,
-    Invalid(Vec<ValidationError>),
-    Database(DbErr),
-}
-
-#[derive(Clone, Copy, PartialEq, Eq, Serialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-#[schemars(inline)]
-pub(super) enum RemovalOutcome {
-    Removed,
-    /// Something refers to the record.
-    Archived,
-}
-
-impl From<DbErr> for ListChangeError {
-    fn from(error: DbErr) -> ListChangeError {
-        ListChangeError::Database(error)
-    }
-}
-
-impl ListChangeError {
-    /// A field that is not among `fields` is called by its name.
-    pub(super) fn refusal(self, l10n: &Localizer, fields: &[Field]) -> HttpError {
-        match self {
-            ListChangeError::Unknown => HttpError::not_found(l10n.tr("record-unknown")),
-            ListChangeError::Invalid(errors) => forms::refuse_invalid(l10n, fields, &errors),
-            ListChangeError::Database(error) => HttpError::internal(error),
-        }
-    }
-}
-
 impl<R: Record> AppState for Records<R> {
     fn texts() -> &'static Texts {
         R::texts()
     }
 }
 
-impl<R: Record> StoredRecord<R> {
-    /// Gives the record an id. Ids sort by time.
-    pub(super) fn new(record: R) -> StoredRecord<R> {
-        StoredRecord { id: Uuid::now_v7().simple().to_string(), is_archived: false, record }
-    }
-
-    fn from_json(id: String, mut stored: Value) -> Result<StoredRecord<R>, DbErr> {
-        let is_archived = stored.as_object_mut().and_then(|fields| fields.remove(ARCHIVED)).is_some();
-        let unreadable = |error| DbErr::Custom(format!("a record of {} cannot be read: {error}", R::LIST.name));
-        Ok(StoredRecord { id, is_archived, record: serde_json::from_value(stored).map_err(unreadable)? })
-    }
-
-    fn to_json(&self) -> Value {
-        let mut stored = json!(self.record);
-        if self.is_archived {
-            stored[ARCHIVED] = true.into();
-        }
-        stored
-    }
-
-    /// Returns what pages and programs may see.
-    pub(super) fn without_secrets(&self) -> Value {
-        let mut shown = json!(self);
-        if let Some(fields) = shown.as_object_mut() {
-            fields.retain(|name, _| !R::LIST.secrets.contains(&name.as_str()));
-        }
-        shown
-    }
-
-    /// Adds this record's secrets to the `fields` of its next version, where those name none.
-    pub(super) fn keep_secrets(&self, fields: &mut Map<String, Value>) {
-        let own = json!(self.record);
-        for name in R::LIST.secrets.iter().filter(|name| !own[**name].is_null()) {
-            fields.entry(*name).or_insert_with(|| own[*name].clone());
-        }
-    }
+fn own_fields<R: Record>(stored: &Value) -> Result<R, DbErr> {
+    let unreadable = |error| DbErr::Custom(format!("a record of {} cannot be read: {error}", R::LIST.name));
+    serde_json::from_value(without_archive_mark(stored)).map_err(unreadable)
 }
 
 /// Checks a record that is to be stored under `id` among `all`.
 fn check_place(all: &BTreeMap<String, Value>, id: &str, record: &Value, in_use_max: usize) -> Vec<ValidationError> {
     let name_of = |record: &Value| name_form(record["name"].as_str().unwrap_or_default());
-    let is_archived = |record: &Value| record[ARCHIVED] == true;
     let others = all.iter().filter(|(other, _)| *other != id).map(|(_, other)| other);
     let mut errors =
         Vec::from_iter(check_text("name", record["name"].as_str().unwrap_or_default(), NAME_CHARS_MAX).err());
@@ -149,10 +84,15 @@ impl<R: Record> Records<R> {
         Records { store: RecordStore::of(context, R::LIST), record: PhantomData }
     }
 
+    async fn stored(&self) -> Result<BTreeMap<String, Value>, DbErr> {
+        self.store.read(&self.store.database().reader).await
+    }
+
     /// Returns them in the order in which they were added, also those that are archived.
     pub async fn all(&self) -> Result<Vec<StoredRecord<R>>, DbErr> {
-        let stored = self.store.read(&self.store.database().reader).await?;
-        stored.into_iter().map(|(id, record)| StoredRecord::from_json(id, record)).collect()
+        let typed =
+            |(id, stored)| Ok(StoredRecord { id, is_archived: is_archived(&stored), record: own_fields(&stored)? });
+        self.stored().await?.into_iter().map(typed).collect()
     }
 
     /// Returns those that are to be offered, by their ids.
@@ -160,60 +100,89 @@ impl<R: Record> Records<R> {
         let in_use = self.all().await?.into_iter().filter(|stored| !stored.is_archived);
         Ok(in_use.map(|stored| (stored.id, stored.record)).collect())
     }
+}
 
-    pub(super) async fn get(&self, id: &str) -> Result<StoredRecord<R>, ListChangeError> {
-        self.all().await?.into_iter().find(|stored| stored.id == id).ok_or(ListChangeError::Unknown)
+fn typed<R: Record>(stored: &Value) -> Result<R, HttpError> {
+    own_fields(stored).map_err(HttpError::internal)
+}
+
+impl<R: Record> RecordBook for Records<R> {
+    type Right = R::Right;
+    type Shown = StoredRecord<R>;
+
+    const LIST: RecordList = R::LIST;
+    const PLACE: ListPlace = R::PLACE;
+
+    async fn list(page: &RecordsPage<R>) -> Result<Vec<ListedRecord>, HttpError> {
+        let listed = |(id, stored)| {
+            let record: R = typed(&stored)?;
+            let name = record.name().to_owned();
+            Ok(ListedRecord { id, kind: String::new(), name, summary: record.summary(&page.l10n), stored })
+        };
+        page.stored().await.map_err(HttpError::internal)?.into_iter().map(listed).collect()
     }
 
-    pub(super) async fn uses(&self, stored: &StoredRecord<R>) -> Result<Vec<RecordUse>, DbErr> {
-        let mut uses = stored.record.uses(self.store.database(), &stored.id).await?;
-        uses.retain(|usage| usage.count > 0);
-        Ok(uses)
+    fn sheet(page: &RecordsPage<R>, subject: RecordSubject<'_>) -> Result<RecordSheet, HttpError> {
+        let Some(before) = subject.before else {
+            return Ok(RecordSheet { fields: R::fields(page), ..RecordSheet::default() });
+        };
+        let record: R = typed(&before.stored)?;
+        let is_secret = |name: &str| R::LIST.secrets.contains(&name);
+        let for_editing = |field: Field| {
+            if is_secret(&field.name) { field.optional().help(page.tr("record-secret-kept")) } else { field }
+        };
+        let mut values = json!(record);
+        values.as_object_mut().into_iter().for_each(|fields| fields.retain(|name, _| !is_secret(name)));
+        let fields = R::fields(page).into_iter().map(for_editing).collect();
+        Ok(RecordSheet { fields, values, notes: Vec::new(), actions: record.actions(&page.l10n) })
     }
 
-    /// Returns what [`Records::save`] would refuse.
-    pub(super) async fn errors_of(&self, stored: &StoredRecord<R>) -> Result<Vec<ValidationError>, DbErr> {
-        let all = self.store.read(&self.store.database().reader).await?;
-        Ok([check_place(&all, &stored.id, &stored.to_json(), R::IN_USE_MAX), stored.record.check()].concat())
-    }
-
-    /// Adds the record, or replaces the one with its id.
-    pub(super) async fn save(&self, author: Author<'_>, stored: &StoredRecord<R>) -> Result<(), ListChangeError> {
-        self.write(author, stored, stored.record.check()).await
-    }
-
-    /// A record that a stricter rule would now refuse can still be archived.
-    pub(super) async fn archive(&self, author: Author<'_>, stored: StoredRecord<R>) -> Result<(), ListChangeError> {
-        self.write(author, &StoredRecord { is_archived: true, ..stored }, Vec::new()).await
-    }
-
-    async fn write(
-        &self,
-        author: Author<'_>,
-        stored: &StoredRecord<R>,
-        own_errors: Vec<ValidationError>,
-    ) -> Result<(), ListChangeError> {
-        let record = stored.to_json();
-        let mut list = self.store.open().await?;
-        let errors = [check_place(list.records(), &stored.id, &record, R::IN_USE_MAX), own_errors].concat();
-        if !errors.is_empty() {
-            return Err(ListChangeError::Invalid(errors));
+    fn read(
+        _: &RecordsPage<R>,
+        subject: RecordSubject<'_>,
+        mut fields: RecordFields,
+    ) -> Result<RecordState, HttpError> {
+        for name in R::LIST.secrets {
+            if fields.get(*name).is_none_or(Value::is_null) {
+                fields.insert((*name).to_owned(), subject.stored()[*name].clone());
+            }
         }
-        list.put(author, &stored.id, record).await?;
-        Ok(list.commit().await?)
+        fields.retain(|_, value| !value.is_null());
+        // The fields' kinds leave only the texts of tables unchecked.
+        let record: R = serde_json::from_value(fields.into())
+            .map_err(|error| HttpError::against_rules(forms::as_sentence(&error.to_string())))?;
+        // Ids sort by time.
+        let id = subject.before.map_or_else(|| Uuid::now_v7().simple().to_string(), |before| before.id.clone());
+        Ok(RecordState { id, stored: json!(record) })
     }
 
-    pub(super) async fn remove(
-        &self,
-        author: Author<'_>,
-        stored: StoredRecord<R>,
-    ) -> Result<RemovalOutcome, ListChangeError> {
-        if !self.uses(&stored).await?.is_empty() {
-            return self.archive(author, stored).await.map(|()| RemovalOutcome::Archived);
+    async fn put(page: &RecordsPage<R>, before: Option<&ListedRecord>, after: RecordState) -> Result<(), HttpError> {
+        let mut list = page.store.open().await.map_err(HttpError::internal)?;
+        if !after.stored.is_null() {
+            let mut errors = check_place(list.records(), &after.id, &after.stored, R::IN_USE_MAX);
+            // A record that a stricter rule would now refuse can still be archived.
+            let is_only_archived = before.is_some_and(|before| before.state().archived_if(true).stored == after.stored);
+            if !is_only_archived {
+                errors.extend(typed::<R>(&after.stored)?.check());
+            }
+            if !errors.is_empty() {
+                return Err(forms::refuse_invalid(&page.l10n, &R::fields(page), &errors));
+            }
         }
-        let mut list = self.store.open().await?;
-        list.put(author, &stored.id, Value::Null).await?;
-        list.commit().await?;
-        Ok(RemovalOutcome::Removed)
+        list.put(Author::of(page), &after.id, after.stored).await.map_err(HttpError::internal)?;
+        list.commit().await.map_err(HttpError::internal)
+    }
+
+    async fn errors_of(page: &RecordsPage<R>, record: RecordState) -> Result<Vec<ValidationError>, HttpError> {
+        let all = page.stored().await.map_err(HttpError::internal)?;
+        Ok([check_place(&all, &record.id, &record.stored, R::IN_USE_MAX), typed::<R>(&record.stored)?.check()].concat())
+    }
+
+    async fn uses(page: &RecordsPage<R>, record: &ListedRecord) -> Result<Vec<RecordUse>, HttpError> {
+        typed::<R>(&record.stored)?.uses(page.store.database(), &record.id).await.map_err(HttpError::internal)
+    }
+
+    async fn act(page: &RecordsPage<R>, record: &ListedRecord, sent: &FormData) -> Result<ActionOutcome, HttpError> {
+        typed::<R>(&record.stored)?.act(page, sent).await
     }
 }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use askama::Template;
 
-use super::view::render_fields;
+use super::view::{FieldLayout, render_fields};
 use super::{ACTION, Choice, Field, FieldKind, FormData, choice, fill, stale, text};
 use crate::page_layout::Flash;
 use crate::texts::Localizer;
@@ -181,7 +181,7 @@ impl Form {
         let id = self.buttons.first().map_or("", |button| button.value);
         let initial = self.guarded_values().map(|(fields, values)| stale::stamped(&fields, values)).unwrap_or_default();
         let refusal = flash.refusal.as_ref().filter(|_| was_sent || (self.method == "get" && sent.is_empty()));
-        render_fields(l10n, id, &self.fields, if was_sent { sent } else { &initial }, refusal)
+        render_fields(l10n, FieldLayout::Whole { id }, &self.fields, if was_sent { sent } else { &initial }, refusal)
     }
 
     /// Enter in a field presses the first button, even one that is folded away behind its question.

@@ -12,6 +12,14 @@ use crate::texts::{Language, Localizer};
 /// A table has this many blank rows below the filled ones. A browser with script shows one, and adds others as needed.
 const EMPTY_ROWS: usize = 8;
 
+#[derive(Clone, Copy)]
+pub(super) enum FieldLayout<'a> {
+    /// All fields of a form. The id keeps those of elements unique among the forms of a page.
+    Whole { id: &'a str },
+    /// One field, which its page places itself.
+    Single,
+}
+
 struct FieldView<'a> {
     field: &'a Field,
     control: &'static str,
@@ -28,6 +36,11 @@ impl FieldView<'_> {
     /// Tells whether the row with this number, counted from 1, comes after the first blank one.
     fn is_spare(&self, number: usize) -> bool {
         number + EMPTY_ROWS > self.rows.len() + 1
+    }
+
+    /// A list keeps a value that it does not offer, so that saving never changes what nobody touched.
+    fn is_unlisted(&self) -> bool {
+        !self.value.is_empty() && self.options.iter().all(|(_, is_chosen)| !is_chosen)
     }
 
     fn is_ticked(&self) -> bool {
@@ -53,8 +66,8 @@ impl FieldView<'_> {
 #[template(path = "fields.html")]
 struct FieldsTemplate<'a> {
     l10n: &'a Localizer,
-    /// Keeps element ids unique among the forms of a page.
     id: &'a str,
+    is_single: bool,
     groups: Vec<&'a [FieldView<'a>]>,
     seen: &'a str,
     errors: &'a [FieldError],
@@ -109,13 +122,13 @@ pub fn render(
     form_data: &FormData,
     refusal: Option<&HttpError>,
 ) -> Result<String, HttpError> {
-    render_fields(l10n, id, fields, form_data, refusal)
+    render_fields(l10n, FieldLayout::Whole { id }, fields, form_data, refusal)
         .map_err(|error| HttpError::internal(format!("form not drawn: {error}")))
 }
 
 pub(super) fn render_fields(
     l10n: &Localizer,
-    id: &str,
+    layout: FieldLayout<'_>,
     fields: &[Field],
     form_data: &FormData,
     refusal: Option<&HttpError>,
@@ -141,7 +154,13 @@ pub(super) fn render_fields(
         fields.iter().zip(&values).map(|(field, value)| field_view(l10n, field, value, form_data)).collect();
     let groups = views.chunk_by(|_, next| next.field.heading.is_none()).collect();
     let errors = refusal.map_or(&[][..], |refusal| &refusal.fields);
-    FieldsTemplate { l10n, id, groups, errors, seen: text(form_data, stale::SEEN) }.render()
+    let single = FieldsTemplate { l10n, id: "field", is_single: true, groups, errors, seen: "" };
+    match layout {
+        FieldLayout::Single => single.render(),
+        FieldLayout::Whole { id } => {
+            FieldsTemplate { id, is_single: false, seen: text(form_data, stale::SEEN), ..single }.render()
+        }
+    }
 }
 
 fn shows_comma(l10n: &Localizer, field: &Field, name: &str) -> bool {
