@@ -52,8 +52,8 @@ pub fn all() -> Vec<Feature<HqDeps>> {
         Feature::new(receipts::RECOVERY, |context, _| receipts::register(context)),
         Feature::after_links(business::RECOVERY, crate::estate::register),
         Feature::new(dataserver::RECOVERY, catalogue).commands::<OfficeCatalogueCommand>(),
-        Feature::new(restaurant::chain::RECOVERY, |context, deps: &HqDeps| {
-            restaurant::chain::register(context, deps.published.clone())
+        Feature::new(restaurant_office::RECOVERY, |context, deps: &HqDeps| {
+            restaurant_office::register(context, deps.published.clone())
         }),
         Feature::new(promotions::RECOVERY, |context, deps: &HqDeps| {
             promotions::register(context, deps.published.clone())
@@ -63,7 +63,7 @@ pub fn all() -> Vec<Feature<HqDeps>> {
         Feature::new(orders::RECOVERY, |context, _| {
             orders::register(context, |db, store, items| stock::on_hand(db, store, items).boxed())
         }),
-        Feature::new(restaurant::reports::receiving::RECOVERY, crate::restaurant_losses::register),
+        Feature::new(restaurant_office::receiving::RECOVERY, crate::restaurant_losses::register),
         Feature::new(tickets::reports::hand_in::OFFICE_RECOVERY, |context, _| {
             tickets::reports::hand_in::register_at_office(context)
         }),
@@ -79,7 +79,7 @@ pub fn all() -> Vec<Feature<HqDeps>> {
         Feature::new(licence::RECOVERY, licensing).commands::<licence::commands::LicenceCommand>(),
         Feature::new(dispatch::RECOVERY, managing::dispatch)
             .section::<dispatch::settings::DispatchSettings>("dispatch"),
-        Feature::new(tickets::shop::RECOVERY, managing::ticket_shop),
+        Feature::new(ticket_shop::RECOVERY, managing::ticket_shop),
         Feature::new(fleet::RECOVERY, managing::listen),
         Feature::after_links(fleet::RECOVERY, managing::fleet).commands::<fleet::commands::FleetCommand>(),
         Feature::new(rollout::RECOVERY, managing::rollouts).commands::<rollout::commands::RolloutCommand>(),
@@ -89,8 +89,8 @@ pub fn all() -> Vec<Feature<HqDeps>> {
             .rights(crate::rights::all()),
         Feature::new(backups::RECOVERY, backups).section::<backups::schedule::BackupSchedule>("backup"),
         // It stands behind a single café's own pages, so that a waiter who signs in still lands on the tables.
-        Feature::new(restaurant::online::office::RECOVERY, |context, _| restaurant::online::office::register(context)),
-        Feature::new(tickets::chain::RECOVERY, |context, _| tickets::chain::register_at_office(context)),
+        Feature::new(restaurant_online::office::RECOVERY, |context, _| restaurant_online::office::register(context)),
+        Feature::new(ticket_office::RECOVERY, |context, _| ticket_office::register(context)),
     ]
 }
 

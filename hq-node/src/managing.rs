@@ -17,7 +17,7 @@ use program::feature::{DownlinksHandle, NodeContext, Registration};
 use program::mail::Mailer;
 use sea_orm::DbErr;
 use stock::ports::Reservations;
-use tickets::shop::TicketShopPorts;
+use ticket_shop::TicketShopPorts;
 use tokio::sync::watch;
 use web::authentication::{Principal, UserStoreError};
 use web::http_error::HttpError;
@@ -54,7 +54,7 @@ pub(crate) fn ticket_shop(context: &mut NodeContext, deps: &HqDeps) -> Registrat
         pricing: crate::ticket_pricing::pricing(context),
         is_active: deps.settings.does(ProcessRole::Web),
     };
-    tickets::shop::register(context, ports)
+    ticket_shop::register(context, ports)
 }
 
 struct SiteReports {

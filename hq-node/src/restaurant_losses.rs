@@ -11,7 +11,7 @@ use domain::word::word_of;
 use futures_util::FutureExt;
 use program::feature::{NodeContext, Registration};
 use restaurant::event::{IncidentGoods, IncidentKind};
-use restaurant::reports::receiving::{self, BookLosses, OrderLoss};
+use restaurant_office::receiving::{self, BookLosses, OrderLoss};
 use stock::Stock;
 use stock::waste::{WastedDishes, WastedItem};
 

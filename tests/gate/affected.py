@@ -17,6 +17,7 @@ LIBRARY_FILES = {"Cargo.toml", "Cargo.lock", "deny.toml"}
 SCRIPT_SUFFIXES = {".js", ".mjs", ".py"}
 # Tests read the examples in these folders.
 EXAMPLE_FOLDERS = {"docs", "deploy"}
+PRODUCTS = {"restaurant", "tickets"}
 # These journeys of tests/all.rs need several features, but are mainly about one crate.
 JOURNEYS_OF = {
     "backups": ("mishaps", "restoring"),
@@ -59,8 +60,8 @@ def read_crates() -> list[Crate]:
 
 def feature_module(crate: Crate) -> str | None:
     """Returns the name of the crate's module in tests/by_feature.rs, if it has one."""
-    # A product's screens are tested with the product.
-    folder = crate.folder.parent if crate.folder.name == "screens" else crate.folder
+    # A product's parts are tested with the product.
+    folder = crate.folder.parent if crate.folder.parent.name in PRODUCTS else crate.folder
     found = re.search(rf'"\.\./{folder}/tests/(\w+)/main\.rs"', Path("tests/by_feature.rs").read_text())
     return found[1] if found else None
 

@@ -58,7 +58,8 @@ step_scripts() {
     node_modules/.bin/tsc --noEmit --allowJs --checkJs --strict --target es2022 --module es2022 --moduleDetection force touch/touch.js touch/screen.js
     node_modules/.bin/tsc --noEmit --allowJs --checkJs --strict --target es2022 --lib es2022,webworker touch/worker.js
     mkdir tickets
-    cp "$OLDPWD"/actors/tickets/assets/{book,calendar,elements,hall_editor,hall_sketch,plan,purchase}.js tickets
+    cp "$OLDPWD"/actors/tickets/assets/{book,calendar,elements,hall_editor,hall_sketch,plan}.js tickets
+    cp "$OLDPWD"/actors/tickets/online_shop/assets/purchase.js tickets
     node_modules/.bin/eslint tickets/*.js
     node_modules/.bin/tsc --noEmit --allowJs --checkJs --strict --target es2022 --module es2022 --moduleDetection force tickets/*.js
 }

@@ -74,6 +74,16 @@ fn a_partner_is_connected_changed_and_disconnected_without_a_restart() {
             assert!(page.contains("23:30") && !page.contains("s3cret"), "{page}");
         }
 
+        let mut by_rest = owner.json("/api/v1/partners/erp").await;
+        assert!(!by_rest.to_string().contains("s3cret"), "{by_rest}");
+        by_rest["title"] = "Accounting".into();
+        by_rest["archived"] = true.into();
+        owner.send_json(reqwest::Method::PUT, "/api/v1/partners/erp", &by_rest).await;
+        assert!(exchange.partner("erp").is_none());
+        owner.submit(ERP, &[("do", "unarchive")]).await;
+        says(&owner, "/exchange", &["Accounting"]).await;
+        assert_eq!(exchange.partner("erp").unwrap().settings.remote_token.as_deref(), Some("s3cret"));
+
         owner.submit(ERP, &[("do", "remove")]).await;
         until("its worker stops", async || {
             hq.node().counted().iter().all(|child| child.path != "exchange/erp").then_some(())

@@ -42,11 +42,26 @@ const FRAME: &[&str] = &[
 /// Stands for every feature in the lists below.
 const FEATURE: &str = "features";
 /// Features that drive devices.
-const WITH_DEVICES: &[&str] = &["till", "scales", "print", "tickets"];
+const WITH_DEVICES: &[&str] = &["till", "scales", "print", "tickets", "ticket_shop"];
 /// Features that have a screen at the till. They may drive devices too.
 const WITH_SCREENS: &[&str] = &["cashier", "restaurant_screens", "ticket_screens"];
-/// A part of a product may use the crate that has the product's model.
-const PARTS: &[(&str, &str)] = &[("restaurant_screens", "restaurant"), ("ticket_screens", "tickets")];
+/// A part of a product may use the crate that has the product's model, and its online part may use its office.
+const PARTS: &[(&str, &str)] = &[
+    ("restaurant_screens", "restaurant"),
+    ("restaurant_office", "restaurant"),
+    ("restaurant_online", "restaurant"),
+    ("restaurant_online", "restaurant_office"),
+    ("ticket_screens", "tickets"),
+    ("ticket_office", "tickets"),
+    ("ticket_shop", "tickets"),
+    ("ticket_shop", "ticket_office"),
+];
+
+/// Returns the folder of the product that a part lies in, and any other folder as it is.
+pub(crate) fn product_folder(folder: &str) -> &str {
+    let is_within = |product: &&str| folder.strip_prefix(*product).is_some_and(|part| part.starts_with('/'));
+    ["actors/restaurant", "actors/tickets"].into_iter().find(is_within).unwrap_or(folder)
+}
 
 fn layer(name: &str) -> &str {
     if FRAME.contains(&name) { name } else { FEATURE }
@@ -343,8 +358,8 @@ fn every_feature_has_a_quick_test_of_its_own() {
     };
     let mut findings = Vec::new();
     for manifest in manifests().iter().filter(|manifest| manifest.folder.starts_with("actors/")) {
-        // A product's screens are tested with the product.
-        let folder = format!("{}/tests/", manifest.folder.trim_end_matches("/screens"));
+        // A product's parts are tested with the product.
+        let folder = format!("{}/tests/", product_folder(&manifest.folder));
         let is_tested = sources().iter().any(|source| source.path.starts_with(&folder) && has_quick_test(source));
         if layer(&manifest.name) == FEATURE && !is_tested {
             findings.push(format!("{folder}: it has no test that `cargo test` runs; add one"));

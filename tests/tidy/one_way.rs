@@ -30,10 +30,10 @@ fn every_form_that_posts_has_an_id() {
         "actors/core/imports/templates/",
         "actors/core/web/templates/",
         "actors/restaurant/templates/dish.html",
-        "actors/restaurant/templates/guest/",
+        "actors/restaurant/online/templates/guest/",
         "actors/restaurant/templates/phone.html",
         "actors/tickets/templates/book/",
-        "actors/tickets/templates/waiting/",
+        "actors/tickets/online_shop/templates/",
     ];
     let mut findings = Vec::new();
     for file in source::files().iter().filter(|file| file.extension().is_some_and(|end| end == "html")) {
@@ -64,7 +64,7 @@ fn typed_dates_and_times_have_one_reader() {
         "actors/backups/src/unpacked.rs",
         "actors/core/domain/src/fiscal_code.rs",
         "actors/exchange/src/values.rs",
-        "actors/restaurant/src/reports/receiving.rs",
+        "actors/restaurant/office/src/receiving.rs",
         "devices/",
         "store-node/demo/src/replay/",
     ];
@@ -92,9 +92,9 @@ fn lists_of_settings_have_one_store() {
         "actors/backups/src/setup.rs",
         "actors/core/",
         "actors/scales/src/printing/sent_jobs.rs",
-        "actors/tickets/src/chain/book.rs",
-        "actors/tickets/src/shop/settings.rs",
-        "actors/tickets/src/shop/waiting.rs",
+        "actors/tickets/office/src/book.rs",
+        "actors/tickets/online_shop/src/settings.rs",
+        "actors/tickets/online_shop/src/waiting.rs",
     ];
     let keeps_list = |line: &Line| has_word(&line.code, "read_for_update");
     none(outside(&homes, keeps_list, "keeps a list by itself; use `program::records`"));
@@ -126,4 +126,23 @@ fn children_that_follow_a_list_have_one_roster() {
     };
     let stops_child = |line: &Line| !line.is_test && line.code.contains(".remove_child(");
     none(lines(lacks_roster, stops_child, "stops children by a list of its own; use `runtime::roster::ChildRoster`"));
+}
+
+#[test]
+fn fields_are_drawn_by_the_kit() {
+    let keeps_own_state = |line: &Line| {
+        ["struct FormState", "struct FormControl", "struct FormDraft"].iter().any(|own| line.code.contains(own))
+    };
+    none(outside(&["actors/core/web/"], keeps_own_state, "begins a second kit of forms; use `web::forms::FormState`"));
+    let takes_pairs = |line: &Line| line.code.contains("FormBody<FormData>") || line.code.contains("FormBody<Vec<(");
+    // The fields of these depend on data, so `web::forms::read` reads them by their list.
+    let homes = [
+        "actors/core/web/",
+        "actors/dataserver/src/pages/imports.rs",
+        "actors/fleet/src/pages/alarms.rs",
+        "actors/restaurant/online/src/pages/reservations.rs",
+        "actors/tickets/src/pages/details.rs",
+        "actors/tickets/src/pages/schedule.rs",
+    ];
+    none(outside(&homes, takes_pairs, "takes a form without a type; take a `Lenient` struct"));
 }

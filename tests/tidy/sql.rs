@@ -24,7 +24,10 @@ const BYPASSES: &[&str] = &[
 fn crate_of(source: &Source) -> Option<&str> {
     let (folder, _) = source.path.split_once("/src/")?;
     let is_product = !source.is_test() || folder == "tests/example";
-    folder.rsplit('/').next().filter(|name| is_product && !["db", "migrations"].contains(name))
+    crate::manifests::product_folder(folder)
+        .rsplit('/')
+        .next()
+        .filter(|name| is_product && !["db", "migrations"].contains(name))
 }
 
 fn words(text: &str) -> Vec<&str> {

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use super::manifests::manifests;
+use super::manifests::{manifests, product_folder};
 use super::none;
 use super::source::root;
 
@@ -88,10 +88,11 @@ fn known(folder: &str) -> BTreeSet<String> {
 fn every_text_that_is_named_is_written() {
     let of_kit = known(KIT);
     let mut findings = Vec::new();
-    for folder in crates_with_texts() {
+    let has_texts = |folder: &String| root().join(product_folder(folder)).join("locales").is_dir();
+    for folder in manifests().into_iter().map(|manifest| manifest.folder).filter(has_texts) {
         let mut own = known(&folder);
-        // A product's screens use its words too.
-        own.extend(folder.strip_suffix("/screens").map(known).unwrap_or_default());
+        // A product's parts use its words too.
+        own.extend(known(product_folder(&folder)));
         let mut files = Vec::new();
         sources_below(&root().join(&folder).join("src"), &mut files);
         sources_below(&root().join(&folder).join("templates"), &mut files);

@@ -1,45 +1,8 @@
-//! One menu for the chain. The head office keeps it, with what differs in each store, in the dataset `menus`.
-//!
-//! A store that has a menu of its own goes on serving that, and offers it to the head office, which may adopt it or
-//! tell the store to serve the chain's. The store never deletes its own, so that step can be taken back.
+//! A store's side of the chain's menu. The crate `restaurant_office` keeps that menu at the head office.
 
-mod book;
-mod catalogue;
-mod import;
-pub(crate) mod log;
-pub(crate) mod menus;
-pub(crate) mod offer;
-mod pages;
+pub mod log;
+pub mod menus;
+pub mod offer;
 
-use std::time::Duration;
-
-use link::notifier::Notifier;
-use program::feature::{NodeContext, Registration};
-use program::recovery::FeatureRecovery;
-use runtime::periodic_task::PeriodicTask;
-use runtime::spec::Strategy;
-
-pub use self::book::MenuBook;
-pub(crate) use self::pages::{DISHES as PATH, has_restaurants};
-
-pub const RECOVERY: FeatureRecovery = FeatureRecovery {
-    area: "menu",
-    comes_back: &["menu"],
-    jumps: &[],
-    loses: &[],
-    own_routes: &["/menu", "/api/v1/menu"],
-};
-
-const USE_CHECK_INTERVAL: Duration = Duration::from_secs(10);
-
-/// `published` tells the head office's other processes of a change. `menu/use` notices when the first restaurant has
-/// reported to any of them.
-pub fn register(context: &mut NodeContext, published: Notifier) -> Registration {
-    let book = MenuBook::new(context, published);
-    context.requests.route::<offer::OfferMenuRpc>(book.clone());
-    let checked = book.clone();
-    let check =
-        PeriodicTask::spec("menu/use", Duration::ZERO, USE_CHECK_INTERVAL, async move || checked.notice_use().await);
-    context.tree.group("menu", Strategy::OneForOne).child(check);
-    Ok(Some(pages::pages(book)))
-}
+/// The head office edits the chain's dishes on this page.
+pub const PATH: &str = "/menu";

@@ -27,32 +27,32 @@ use crate::order::{Check, CheckId, GuestDetails, LineTerms, Order, OrderHead, Or
 use crate::order_error::OrderError;
 use crate::till_contacts::TillContact;
 
-pub(crate) use lines::{COUNT_MAX, require_notes};
-pub(crate) use online::quote;
+pub use lines::{COUNT_MAX, require_notes};
+pub use online::quote;
 
 const ORDERS_MAX: usize = 1_000;
 /// This is added to the numbers of orders where tables have taken the usual ones.
 const SPARE_NUMBERS: u64 = 9_000;
-pub(crate) const GUESTS_MAX: u32 = 99;
+pub const GUESTS_MAX: u32 = 99;
 const STOCK_MAX: u32 = 99_999;
 /// A note or a reason has at most this many characters.
-pub(crate) const TEXT_CHARS_MAX: u32 = 100;
+pub const TEXT_CHARS_MAX: u32 = 100;
 
 /// Holds all that a decision depends on besides the floor.
 #[derive(Clone, Copy)]
-pub(crate) struct DecisionContext<'a> {
-    pub(crate) menu: &'a Menu,
-    pub(crate) at: DateTime<FixedOffset>,
+pub struct DecisionContext<'a> {
+    pub menu: &'a Menu,
+    pub at: DateTime<FixedOffset>,
     /// It is `None` for a phone or a page.
-    pub(crate) till: Option<TillId>,
+    pub till: Option<TillId>,
     /// The number that the command gets; `None` at a till without its server.
-    pub(crate) sequence: Option<u64>,
+    pub sequence: Option<u64>,
     /// The last command that each till is known to have stored.
-    pub(crate) seen: &'a BTreeMap<TillId, u64>,
+    pub seen: &'a BTreeMap<TillId, u64>,
     /// These tills may be sending dishes alone. Only the server knows them.
-    pub(crate) silent_tills: &'a [&'a TillContact],
+    pub silent_tills: &'a [&'a TillContact],
     /// A till that is alone has added the lines of these origins, and nobody else knows them.
-    pub(crate) unreported: Option<&'a BTreeSet<Uuid>>,
+    pub unreported: Option<&'a BTreeSet<Uuid>>,
 }
 
 /// A command half decided: each event is applied at once, so that the next rule sees it.
@@ -324,7 +324,7 @@ fn require_number(number: u32, max: u32) -> Result<(), OrderError> {
 }
 
 /// An empty text is accepted.
-pub(crate) fn require_text(text: &str) -> Result<(), OrderError> {
+pub fn require_text(text: &str) -> Result<(), OrderError> {
     let is_plain = text.chars().count() <= TEXT_CHARS_MAX as usize && !text.chars().any(char::is_control);
     if is_plain { Ok(()) } else { Err(OrderError::BadText(TEXT_CHARS_MAX)) }
 }

@@ -22,7 +22,7 @@ pub mod command;
 mod command_rights;
 pub mod compat;
 pub mod course;
-mod decide;
+pub mod decide;
 pub mod event;
 pub mod floor;
 pub mod kitchen;
@@ -41,11 +41,11 @@ pub mod reports;
 pub mod rights;
 pub mod server;
 pub mod setup;
-mod store;
+pub mod store;
 mod till_contacts;
 pub mod tree;
 pub mod view;
-mod wire;
+pub mod wire;
 
 use std::sync::LazyLock;
 
@@ -63,7 +63,7 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
 /// The database, in the folder of the store server and of each till.
 pub const FILE: &str = "restaurant.sqlite";
 
-static TEXTS: LazyLock<Texts> = web::locales!("restaurant.ftl", "menu.ftl", "phone.ftl", "online.ftl");
+pub static TEXTS: LazyLock<Texts> = web::locales!("restaurant.ftl", "menu.ftl", "phone.ftl", "online.ftl");
 
 /// The texts of refusals and pre-bills.
 pub fn localizer(language: Language) -> Localizer {

@@ -270,7 +270,7 @@ impl Menu {
         self.dishes.iter().find(|dish| dish.code == *code)
     }
 
-    pub(crate) fn find_dish(&self, code: &ItemCode) -> Result<&Dish, OrderError> {
+    pub fn find_dish(&self, code: &ItemCode) -> Result<&Dish, OrderError> {
         self.dish(code).ok_or_else(|| OrderError::NotOnMenu(code.0.chars().take(20).collect()))
     }
 

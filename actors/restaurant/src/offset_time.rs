@@ -8,7 +8,7 @@ fn parse<E: Error>(text: &str) -> Result<DateTime<FixedOffset>, E> {
     text.parse().map_err(|_| E::custom("expected a time with its offset, such as 2026-06-01T19:00:00+03:00"))
 }
 
-pub(crate) fn required<'de, D: Deserializer<'de>>(deserializer: D) -> Result<DateTime<FixedOffset>, D::Error> {
+pub fn required<'de, D: Deserializer<'de>>(deserializer: D) -> Result<DateTime<FixedOffset>, D::Error> {
     parse(&String::deserialize(deserializer)?)
 }
 

@@ -1,17 +1,22 @@
-//! Online orders and table reservations.
-//!
-//! The internet meets only the head office, so the [`office`] takes both, and each restaurant fetches them from there.
-//! The office prices an order with the menu that the restaurant has last reported, by the restaurant's own rules.
-//!
-//! Invariants:
-//! - I-R10 An online order is cooked at most once. From the moment that it may have reached its restaurant, only the
-//!   restaurant decides how it ends.
-//! - I-R11 No two reservations hold one table at the same time.
+//! A restaurant's side of online orders and reservations. The crate `restaurant_online` takes them at the head office.
 
 pub mod inbox;
-pub mod office;
 pub mod order;
-pub(crate) mod pages;
 pub mod reservation;
 pub(crate) mod sync;
-mod wire;
+pub mod wire;
+
+use web::menu::{MenuGroup, MenuItem};
+use web::rights::ServeGuests;
+
+pub const ORDERS: &str = "/online-orders";
+pub const RESERVATIONS: &str = "/reservations";
+pub const RESERVATIONS_ITEM: MenuItem = MenuItem {
+    href: RESERVATIONS,
+    label: "reservations-title",
+    right: ServeGuests,
+    group: MenuGroup::Restaurant,
+    position: 12,
+};
+pub const ORDERS_ITEM: MenuItem =
+    MenuItem { href: ORDERS, label: "online-title", right: ServeGuests, group: MenuGroup::Restaurant, position: 14 };

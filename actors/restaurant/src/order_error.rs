@@ -86,7 +86,7 @@ impl OrderError {
     }
 
     /// Guests know nothing of a stop list.
-    pub(crate) fn message_for_guests(&self, l10n: &Localizer) -> String {
+    pub fn message_for_guests(&self, l10n: &Localizer) -> String {
         match self {
             OrderError::Stopped(name, left) => {
                 let key = if *left == 0 { "online-sold-out" } else { "online-few-left" };

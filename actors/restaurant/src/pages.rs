@@ -2,7 +2,7 @@
 
 mod cash_up;
 mod dish;
-pub(crate) mod modifier_inputs;
+pub mod modifier_inputs;
 mod phone;
 mod sales;
 mod setup;
@@ -65,8 +65,8 @@ const MENU: [MenuItem; 8] = [
         group: MenuGroup::Restaurant,
         position: 25,
     },
-    online::pages::RESERVATIONS_ITEM,
-    online::pages::ORDERS_ITEM,
+    online::RESERVATIONS_ITEM,
+    online::ORDERS_ITEM,
 ];
 
 impl AppState for RestaurantHandle {
@@ -76,7 +76,8 @@ impl AppState for RestaurantHandle {
 }
 
 /// A print server on another machine cannot put its alarm on this node's pages, so with `repeats_alarm` these do.
-pub fn pages(restaurant: RestaurantHandle, repeats_alarm: bool) -> Pages {
+/// `routes` are [`routes`] and those that are passed on to the head office.
+pub fn pages(restaurant: RestaurantHandle, routes: fn() -> Vec<GuardedRoute>, repeats_alarm: bool) -> Pages {
     let views = restaurant.views.clone();
     let reports = REPORTS.bind(restaurant.reader.clone());
     Pages::new(&MENU, routes, restaurant).listed_if(setup::is_listed).reports(reports).banner(move |l10n, _| {
@@ -105,8 +106,8 @@ fn kitchen_alarm(l10n: &Localizer, kitchen: &KitchenView) -> Option<Banner> {
     })
 }
 
-fn routes() -> Vec<GuardedRoute> {
-    let mut routes = vec![
+pub fn routes() -> Vec<GuardedRoute> {
+    vec![
         get(phone::PATH, Some(ServeGuests), |route| route.to(phone::page)),
         post(phone::PATH, Some(ServeGuests), |route| route.to(phone::act)),
         get("/live/tables", Some(ServeGuests), |route| route.to(phone::live)),
@@ -125,9 +126,7 @@ fn routes() -> Vec<GuardedRoute> {
         get("/restaurant/floor/editor.css", Some(SetUpRestaurant), |route| route.to(setup::floor::style)),
         // The first feature with a path serves it, and the restaurant stands before the scales.
         get("/", Some(ViewStores), |route| route.to(setup::home::page)),
-    ];
-    routes.extend(online::pages::relay::forwarded_routes());
-    routes
+    ]
 }
 
 #[derive(Deserialize)]

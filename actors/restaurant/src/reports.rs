@@ -5,15 +5,14 @@
 
 pub(crate) mod cash_up;
 mod dishes;
-mod entry;
+pub mod entry;
 mod incidents;
 mod log;
 mod modifiers;
 pub(crate) mod period;
-pub mod receiving;
 mod sales;
 mod store_records;
-mod wire;
+pub mod wire;
 
 use std::sync::LazyLock;
 
@@ -29,7 +28,7 @@ pub(crate) use store_records::StoreRecords;
 pub(crate) use wire::sender;
 
 static TEXTS: LazyLock<Texts> = web::locales!("reports.ftl");
-static CHAIN_TEXTS: LazyLock<Texts> = web::locales!("reports.ftl", "chain_reports.ftl");
+pub static CHAIN_TEXTS: LazyLock<Texts> = web::locales!("reports.ftl", "chain_reports.ftl");
 
 /// A store server makes these from the restaurant's own database.
 pub static REPORTS: ReportSet<DatabaseConnection> = ReportSet {

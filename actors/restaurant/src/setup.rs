@@ -1,7 +1,7 @@
 //! The set-up that a store's administrator enters, and its validation. Names and prices of dishes are not here:
 //! they come from the catalogue.
 
-pub(crate) mod cells;
+pub mod cells;
 mod content;
 mod entry;
 mod rooms;
@@ -16,15 +16,15 @@ use domain::validation::{ValidationError, is_plain};
 use domain::vat::VatRate;
 use serde::{Deserialize, Serialize};
 
-pub(crate) use self::content::entry_mut;
+pub use self::content::entry_mut;
 pub use self::content::{MenuContent, Modifier, ModifierGroup};
-pub(crate) use self::entry::EntryFinder;
+pub use self::entry::EntryFinder;
 pub use self::entry::{ALL_ITEMS, MenuEntry, NONE};
 pub(crate) use self::rooms::table_names;
 pub use self::rooms::{PLAN_HEIGHT, PLAN_WIDTH, Room, TABLES_MAX, TablePlace};
 pub use self::schedule::{MenuDay, ServingTimes};
 
-pub(crate) const ROWS_MAX: usize = 500;
+pub const ROWS_MAX: usize = 500;
 const NAME_CHARS_MAX: usize = 60;
 pub const COURSE_MAX: u8 = 9;
 const SERVICE_HUNDREDTHS_MAX: u32 = 3_000;
@@ -72,7 +72,7 @@ impl ServiceScope {
 }
 
 /// People mean the same thing whatever the case and the spaces.
-pub(crate) fn is_same_name(first: &str, second: &str) -> bool {
+pub fn is_same_name(first: &str, second: &str) -> bool {
     name_form(first) == name_form(second)
 }
 

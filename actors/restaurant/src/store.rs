@@ -54,7 +54,7 @@ impl From<RowKind> for Value {
     }
 }
 
-pub(crate) fn decode<T: DeserializeOwned>(body: &[u8]) -> Result<T, DbErr> {
+pub fn decode<T: DeserializeOwned>(body: &[u8]) -> Result<T, DbErr> {
     from_body(body).map_err(|error| DbErr::Custom(error.to_string()))
 }
 

@@ -13,7 +13,7 @@ use crate::order::{Order, OrderLine};
 /// A till reports several times a second. The margin keeps a busy moment from marking tickets as repeats.
 const SILENCE_MAX: Duration = Duration::from_secs(8);
 
-pub(crate) struct TillContact {
+pub struct TillContact {
     /// It is `None` if the till has not reported since the server started.
     at: Option<Instant>,
     orders: Vec<Arc<Order>>,

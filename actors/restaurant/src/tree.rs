@@ -52,7 +52,7 @@ pub struct RestaurantHandle {
     /// It is the server's database, which has the log of changes.
     pub(crate) log: Database,
     pub clock: Clock,
-    pub(crate) upstream: ActorRef<Question>,
+    pub upstream: ActorRef<Question>,
 }
 
 /// `database` has the schema of `RestaurantMigrator`. `ask_print` makes the server ask about its tickets at once.

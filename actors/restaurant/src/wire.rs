@@ -86,6 +86,6 @@ pub(crate) struct OrderSyncResponse {
 }
 
 /// Returns a version that follows from the content.
-pub(crate) fn version(content: &impl Serialize) -> Uuid {
+pub fn version(content: &impl Serialize) -> Uuid {
     Uuid::new_v5(&Uuid::nil(), &to_body(content))
 }

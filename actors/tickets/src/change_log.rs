@@ -12,7 +12,7 @@ use crate::setup::VenueSetup;
 use crate::venue::Venue;
 use crate::wording::minute_text;
 
-pub(crate) const AREA: &str = "programme";
+pub const AREA: &str = "programme";
 
 fn owned((name, value): (&String, &Value)) -> (String, Value) {
     (name.clone(), value.clone())
@@ -77,7 +77,7 @@ pub(crate) fn venue_records(venue: &Venue) -> RecordsBySubject {
     records
 }
 
-pub(crate) fn of_setup(before: &VenueSetup, after: &VenueSetup) -> Vec<LoggedChange> {
+pub fn of_setup(before: &VenueSetup, after: &VenueSetup) -> Vec<LoggedChange> {
     between(&setup_records(before), &setup_records(after))
 }
 

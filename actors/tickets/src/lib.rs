@@ -24,7 +24,7 @@
 pub mod admission;
 pub mod best;
 pub mod chain;
-mod change_log;
+pub mod change_log;
 pub mod code;
 mod compat;
 pub mod ids;
@@ -34,7 +34,7 @@ pub mod plan;
 pub mod programme;
 pub mod reports;
 pub mod rights;
-mod schedule;
+pub mod schedule;
 pub mod seats;
 mod server_sync;
 mod session_move;
@@ -80,7 +80,7 @@ pub const FILE: &str = "tickets.sqlite";
 /// The venue's wall clock. Sessions keep their local times across a change to summer time.
 pub type VenueTime = chrono::DateTime<chrono::FixedOffset>;
 
-static TEXTS: LazyLock<Texts> = web::locales!(
+pub static TEXTS: LazyLock<Texts> = web::locales!(
     "tickets.ftl",
     "schedule.ftl",
     "halls.ftl",
@@ -99,7 +99,7 @@ pub fn localizer(language: Language) -> Localizer {
 }
 
 /// A number that follows from the content, for versions and ids.
-fn digest(content: &impl serde::Serialize) -> u64 {
+pub fn digest(content: &impl serde::Serialize) -> u64 {
     let hash = blake3::hash(&messages::codec::to_body(content));
     u64::from_be_bytes(*hash.as_bytes().first_chunk().expect("a hash has 32 bytes"))
 }

@@ -2,30 +2,27 @@
 
 mod agents;
 mod api;
-mod calendar;
-pub(crate) mod chain;
-mod desk;
-mod details;
+pub mod calendar;
+pub mod desk;
+pub mod details;
 mod grid;
 mod halls;
 mod move_question;
 mod office_rows;
 mod picture;
-mod public;
+pub mod public;
 mod renaming;
 mod sales;
-mod schedule;
+pub mod schedule;
 mod session;
 mod session_edit;
-mod setup;
-pub(crate) mod shop_office;
-mod storefront;
+pub mod setup;
 mod taxes;
 mod ticket;
 mod tills;
 mod usher;
-mod waiting;
 
+use db::database::Database;
 use std::collections::BTreeSet;
 
 use actix_web::HttpResponse;
@@ -42,7 +39,6 @@ use web::routes::{GuardedRoute, get, post};
 use web::site::{Banner, Pages};
 use web::texts::{Localizer, Texts};
 
-use crate::chain::book::ProgrammeBook;
 use crate::reports::REPORTS;
 use crate::rights::{AdmitGuests, ManageTickets};
 use crate::ticket_error::TicketError;
@@ -153,9 +149,11 @@ impl TicketServer {
     }
 }
 
-/// A single venue shares its pages with the head office, and they show that one's log.
+/// A single venue shares its pages with the head office, and they show the log in this database.
+pub struct OfficeLog(pub Database);
+
 async fn log_changes(page: &ManagerPage, changes: Vec<LoggedChange>) -> Result<(), DbErr> {
-    let database = page.site.app_state::<ProgrammeBook>().map_or(&page.settings, |office| &office.database);
+    let database = page.site.app_state::<OfficeLog>().map_or(&page.settings, |office| &office.0);
     let transaction = database.begin().await?;
     db::changes::write(&transaction, &page.principal.name, page.clock.now_ms(), changes).await?;
     transaction.commit().await
@@ -179,7 +177,7 @@ async fn change_venue<T: Send + 'static>(
     result.map_err(|invalid| validation_refusal(&page.l10n, &invalid))
 }
 
-fn validation_refusal(l10n: &Localizer, invalid: &ValidationError) -> HttpError {
+pub fn validation_refusal(l10n: &Localizer, invalid: &ValidationError) -> HttpError {
     forms::refusal(l10n, forms::explain(l10n, invalid), invalid)
 }
 

@@ -23,7 +23,7 @@ pub const SEATS_MAX: usize = 50_000;
 const ZONES_MAX: usize = 100;
 /// The limit holds for the label of a row and of a seat.
 const LABEL_CHARS_MAX: usize = 16;
-pub(crate) const NAME_CHARS_MAX: usize = 80;
+pub const NAME_CHARS_MAX: usize = 80;
 /// Coordinates are pixels, and a seat is 20 wide.
 pub(crate) const EXTENT_MAX: i32 = 100_000;
 const CAPTIONS_MAX: usize = 200;

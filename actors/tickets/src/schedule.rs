@@ -12,19 +12,19 @@ use crate::plan::HallId;
 use crate::programme::{Programme, Session};
 
 #[derive(Clone, Serialize, Deserialize)]
-pub(crate) struct SessionCard {
-    pub(crate) id: SessionId,
-    pub(crate) session: Session,
-    pub(crate) sold: usize,
-    pub(crate) capacity: usize,
+pub struct SessionCard {
+    pub id: SessionId,
+    pub session: Session,
+    pub sold: usize,
+    pub capacity: usize,
     #[serde(default, skip_serializing_if = "crate::is_default")]
-    pub(crate) origin: SessionOrigin,
+    pub origin: SessionOrigin,
 }
 
 #[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[schemars(inline)]
-pub(crate) enum SessionOrigin {
+pub enum SessionOrigin {
     #[default]
     Venue,
     HeadOffice,
@@ -32,13 +32,13 @@ pub(crate) enum SessionOrigin {
 }
 
 #[derive(Clone, Default, Serialize, Deserialize)]
-pub(crate) struct VenueSchedule {
+pub struct VenueSchedule {
     /// The head office's copy has only the halls, shows and prices.
-    pub(crate) programme: Arc<Programme>,
+    pub programme: Arc<Programme>,
     /// The earliest is first.
-    pub(crate) cards: Vec<SessionCard>,
+    pub cards: Vec<SessionCard>,
     /// The sessions from this time on did not fit the message to the head office.
-    pub(crate) cut_at: Option<NaiveDateTime>,
+    pub cut_at: Option<NaiveDateTime>,
 }
 
 #[derive(
@@ -57,7 +57,7 @@ pub(crate) struct VenueSchedule {
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 #[schemars(inline)]
-pub(crate) enum ScheduleAction {
+pub enum ScheduleAction {
     Plan,
     #[default]
     Change,
@@ -70,30 +70,30 @@ pub(crate) enum ScheduleAction {
 
 /// `plan` needs `show`, `hall`, `scale` and `starts`. The others need `sessions`, and leave alone what is not given.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-pub(crate) struct ScheduleChange {
-    pub(crate) action: ScheduleAction,
+pub struct ScheduleChange {
+    pub action: ScheduleAction,
     #[serde(default)]
-    pub(crate) sessions: BTreeSet<SessionId>,
+    pub sessions: BTreeSet<SessionId>,
     /// Times are the venue's local ones.
     #[serde(default)]
-    pub(crate) starts: Vec<NaiveDateTime>,
+    pub starts: Vec<NaiveDateTime>,
     #[serde(default)]
-    pub(crate) minutes_later: i32,
-    pub(crate) hall: Option<HallId>,
-    pub(crate) show: Option<String>,
-    pub(crate) scale: Option<String>,
-    pub(crate) series: Option<String>,
+    pub minutes_later: i32,
+    pub hall: Option<HallId>,
+    pub show: Option<String>,
+    pub scale: Option<String>,
+    pub series: Option<String>,
     /// Copies are drafts unless this is false.
-    pub(crate) is_draft: Option<bool>,
-    pub(crate) sales_from: Option<NaiveDateTime>,
+    pub is_draft: Option<bool>,
+    pub sales_from: Option<NaiveDateTime>,
     /// A calendar has shown these starts. If one has changed since, `minutes_later` would count from another time.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(skip)]
-    pub(crate) shown: Vec<ShownStart>,
+    pub shown: Vec<ShownStart>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub(crate) struct ShownStart {
+pub struct ShownStart {
     pub(crate) session: SessionId,
     pub(crate) starts: NaiveDateTime,
 }

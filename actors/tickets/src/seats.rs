@@ -75,7 +75,7 @@ impl SeatMap {
         <SeatState as strum::VariantArray>::VARIANTS.iter().copied().find(|state| state.letter() == letter)
     }
 
-    pub(crate) fn set(&mut self, seat: SeatNo, state: SeatState) {
+    pub fn set(&mut self, seat: SeatNo, state: SeatState) {
         self.0.replace_range(seat as usize..=seat as usize, &state.name()[..1]);
     }
 

@@ -4,7 +4,7 @@
 //! server tells a renaming from a replacement, and rewrites those names.
 
 mod details;
-pub(crate) mod office_parts;
+pub mod office_parts;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -245,12 +245,12 @@ fn check_price(name: &str, price: Money) -> Result<(), ValidationError> {
     Ok(())
 }
 
-pub(crate) fn check_name(name: &str) -> Result<(), ValidationError> {
+pub fn check_name(name: &str) -> Result<(), ValidationError> {
     require!(is_plain(name, NAME_CHARS_MAX), "", "bad-name", name = name, max = NAME_CHARS_MAX);
     Ok(())
 }
 
-pub(crate) fn check_distinct(names: impl Iterator<Item = String>) -> Result<(), ValidationError> {
+pub fn check_distinct(names: impl Iterator<Item = String>) -> Result<(), ValidationError> {
     let mut seen = BTreeSet::new();
     for name in names {
         require!(seen.len() < ROWS_MAX, "", "bad-many-rows", max = ROWS_MAX);
@@ -272,7 +272,7 @@ impl VenueSetup {
         self.passes.iter().find(|pass| pass.name == name)
     }
 
-    pub(crate) fn has_scale(&self, scale: &str) -> bool {
+    pub fn has_scale(&self, scale: &str) -> bool {
         self.prices.iter().any(|price| price.scale == scale)
     }
 

@@ -1,122 +1,31 @@
-//! The online shop, which the head office runs for each venue. To the venue it is the machine [`SHOP`], with claims,
-//! allotted seats and a signing key like any till. All its state is in the database, so any process can serve a buyer.
-//!
-//! Invariants:
-//! - I-T16 A payment ends in one set of tickets or in a refund, however often and late the provider tells of it.
-//! - I-T17 Only the shop ends its holds. It issues tickets for seats that it holds, and asks again after any restore.
-//! - I-T18 The provider refunds a ticket only after the venue has revoked it, and only once.
-//!
-//! Must never: see the number of a card.
+//! What a venue and its online shop share: purchases, their bills, the shop's copy of the venue, and the rules of both.
+//! The crate `ticket_shop` runs the shop at the head office.
 
 pub mod billing;
-mod book;
-mod exchange;
 pub mod follower;
-pub(crate) mod letters;
 pub mod mirror;
-pub(crate) mod posters;
 pub mod purchase;
-mod queue;
+mod purchase_words;
 pub mod refusal;
-mod restoring;
-pub(crate) mod rows;
-mod selling;
-pub(crate) mod settings;
 pub mod state;
-pub(crate) mod waiting;
 pub mod wire;
-mod worker;
 
-use std::sync::Arc;
-
-use db::database::Database;
 use domain::ids::TillId;
-use program::feature::{NodeContext, Registration};
-use program::mail::Mailer;
-use program::recovery::FeatureRecovery;
-use runtime::clock::Clock;
-use runtime::spec::Strategy;
-use web::page::AppState;
-use web::texts::Texts;
 
-use self::billing::ShopPricing;
-use self::book::PurchaseBook;
-use self::mirror::MirrorCache;
-use self::posters::PosterCache;
-use self::queue::BuyerQueues;
-pub(crate) use self::refusal::ShopError;
-use self::settings::ShopSettingsBook;
 use crate::VenueTime;
+use crate::programme::Session;
 
 /// The numbers of real tills begin at 1.
 pub const SHOP: TillId = TillId(0);
 
-pub const RECOVERY: FeatureRecovery = FeatureRecovery {
-    area: "online-sales",
-    comes_back: &["online-sales"],
-    jumps: &["online-numbers"],
-    loses: &["payment-keys"],
-    own_routes: &["/shop", "/online-sales", "/api/v1/online-sales"],
-};
-
-pub struct TicketShopPorts {
-    pub pricing: Arc<dyn ShopPricing>,
-    /// This process also does the work that no request asks for. Several may.
-    pub is_active: bool,
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ShowPoster {
+    /// It changes with the picture, so a browser may keep what it gets.
+    pub url: Option<String>,
+    pub description: String,
 }
 
-#[derive(Clone)]
-pub(crate) struct TicketShop {
-    pub(crate) database: Database,
-    pub(crate) clock: Clock,
-    pub(crate) settings: ShopSettingsBook,
-    pub(crate) pricing: Arc<dyn ShopPricing>,
-    pub(crate) mailer: Mailer,
-    pub(crate) queues: BuyerQueues,
-    book: PurchaseBook,
-    mirrors: MirrorCache,
-    poster_cache: PosterCache,
-}
-
-impl AppState for TicketShop {
-    fn texts() -> &'static Texts {
-        &crate::TEXTS
-    }
-}
-
-impl TicketShop {
-    pub(crate) fn now_at(&self, store: &str) -> VenueTime {
-        self.clock.of_store(store).now()
-    }
-}
-
-/// | path | what it is | while it is down |
-/// | --- | --- | --- |
-/// | `shop/book` | commits this process's changes of purchases | buyers and the provider are told to try again |
-/// | `shop/provider` | ends holds, asks about payments, pays refunds | seats stay held |
-/// | `shop/letters` | mails tickets and news | buyers have their tickets on the page |
-/// | `shop/audit` | looks for payments that a restore has lost | they wait |
-/// | `shop/waiting` | offers free seats to the waiting lists | those seats are on general sale |
-/// | `shop/prune` | deletes old purchases | they stay longer |
-pub fn register(context: &mut NodeContext, ports: TicketShopPorts) -> Registration {
-    context.tree.group("shop", Strategy::OneForOne);
-    let shop = TicketShop {
-        database: context.database.clone(),
-        clock: context.clock.clone(),
-        settings: ShopSettingsBook::new(context),
-        pricing: ports.pricing,
-        mailer: context.mailer.clone(),
-        queues: BuyerQueues::default(),
-        book: PurchaseBook::register(context),
-        mirrors: MirrorCache::default(),
-        poster_cache: PosterCache::default(),
-    };
-    context.requests.route_spawned::<wire::SyncShopRpc>(shop.clone());
-    restoring::take_part(context, &shop);
-    posters::register(context);
-    if ports.is_active {
-        worker::register(&mut context.tree, &shop);
-    }
-    waiting::register(context, &shop, ports.is_active);
-    Ok(Some(crate::pages::shop_office::pages(shop)))
+/// After the start, free seats are for those who are at the box office.
+pub fn takes_waiting_guests(session: &Session, now: VenueTime) -> bool {
+    session.is_on_sale(now) && now.naive_local() < session.starts
 }

@@ -25,7 +25,7 @@ struct RefundStep {
 pub struct TicketTerms {
     pub(crate) show: ShowId,
     /// It is `None` for a pass, and from the tills of earlier releases until the server adds the terms.
-    pub(crate) starts: Option<NaiveDateTime>,
+    pub starts: Option<NaiveDateTime>,
     /// The session had been edited, so a restored server may have it at another time.
     #[serde(skip_serializing_if = "is_default")]
     pub(crate) was_edited: bool,

@@ -113,7 +113,7 @@ impl Ticket {
     }
 
     /// Returns a name such as "C-12 Adult".
-    pub(crate) fn seat_and_tariff(&self) -> String {
+    pub fn seat_and_tariff(&self) -> String {
         let seat = if self.seat.is_empty() { self.section.clone() } else { format!("{}-{}", self.row, self.seat) };
         format!("{seat} {}", self.tariff)
     }
@@ -126,11 +126,11 @@ impl Ticket {
     }
 
     /// A show or a hall that was only renamed does not count.
-    pub(crate) fn is_moved_from(&self, before: &Ticket) -> bool {
+    pub fn is_moved_from(&self, before: &Ticket) -> bool {
         self.starts != before.starts || self.grant.hall != before.grant.hall || self.terms.show != before.terms.show
     }
 
-    pub(crate) fn age_label(&self) -> String {
+    pub fn age_label(&self) -> String {
         self.age.map_or_else(|| self.rating.clone(), |age| format!("{age}+"))
     }
 
@@ -180,15 +180,15 @@ impl Ticket {
 }
 
 /// Prices seats. Tickets with the same `party` get the same gate, so that a family stays together.
-pub(crate) struct SeatPricing<'a> {
-    pub(crate) programme: &'a Programme,
-    pub(crate) plan: &'a dyn Fn(SessionId) -> Option<&'a SeatingPlan>,
-    pub(crate) party: u64,
-    pub(crate) now: VenueTime,
+pub struct SeatPricing<'a> {
+    pub programme: &'a Programme,
+    pub plan: &'a dyn Fn(SessionId) -> Option<&'a SeatingPlan>,
+    pub party: u64,
+    pub now: VenueTime,
 }
 
 impl SeatPricing<'_> {
-    pub(crate) fn seat(&self, (id, number): SeatRef, tariff: &str) -> Result<Ticket, TicketError> {
+    pub fn seat(&self, (id, number): SeatRef, tariff: &str) -> Result<Ticket, TicketError> {
         let setup = &self.programme.setup;
         let session = self.programme.on_sale(id, self.now)?;
         let show = setup.show(&session.show).ok_or(TicketError::NoSession)?;
@@ -318,7 +318,7 @@ pub(crate) fn short_of_bundle(tickets: &[Ticket]) -> impl Iterator<Item = &Ticke
     tickets.iter().filter(move |ticket| ticket.bundle.is_some_and(|(_, least)| count(ticket) < least as usize))
 }
 
-pub(crate) fn check_bundles(tickets: &[Ticket]) -> Result<(), TicketError> {
+pub fn check_bundles(tickets: &[Ticket]) -> Result<(), TicketError> {
     short_of_bundle(tickets).next().map_or(Ok(()), |ticket| Err(too_few(ticket)))
 }
 

@@ -21,7 +21,7 @@ pub(crate) mod recovery;
 mod refunds;
 pub mod sales;
 mod seat_rules;
-pub(crate) mod seating;
+pub mod seating;
 mod setup_changes;
 mod slots;
 mod sold;

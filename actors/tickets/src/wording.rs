@@ -1,11 +1,12 @@
 //! Writes days and times, and reads lists of numbers, in the same way for all pages and screens.
 
+use crate::ticket::Ticket;
 use std::collections::BTreeSet;
 
 use chrono::{Datelike, NaiveDate, NaiveDateTime};
 use web::texts::Localizer;
 
-pub(crate) fn weekday(l10n: &Localizer, day: NaiveDate) -> String {
+pub fn weekday(l10n: &Localizer, day: NaiveDate) -> String {
     // A till's screen has texts of its own.
     crate::localizer(l10n.language()).tr(&format!("weekday-{}", day.weekday().number_from_monday()))
 }
@@ -15,11 +16,26 @@ pub fn day_with_weekday(l10n: &Localizer, day: NaiveDate) -> String {
 }
 
 /// Writes a time for a text that is stored, and whose reader's language is not known.
-pub(crate) fn minute_text(at: NaiveDateTime) -> String {
+pub fn minute_text(at: NaiveDateTime) -> String {
     at.format("%Y-%m-%d %H:%M").to_string()
 }
 
 /// Reads seats or sessions with commas between them, and leaves out what is no number.
 pub(crate) fn read_numbers(list: &str) -> BTreeSet<u32> {
     list.split(',').filter_map(|number| number.trim().parse().ok()).collect()
+}
+
+pub fn place_in_words(l10n: &Localizer, ticket: &Ticket) -> String {
+    let Ticket { section, row, seat, .. } = ticket;
+    if seat.is_empty() {
+        return section.clone();
+    }
+    // A label such as "Table 3" says itself what it is.
+    if row.contains(' ') || seat.contains(' ') {
+        return format!("{section} · {row}: {seat}");
+    }
+    format!(
+        "{section} · {}",
+        l10n.tr_with("buy-row-and-seat", [("row", row.as_str().into()), ("seat", seat.as_str().into())])
+    )
 }

@@ -15,10 +15,10 @@ use messages::v1::kitchen::{KitchenPrinter, Outlet, Route, Routing, SetRouting, 
 use print::queue::ScreenAction;
 use print::spooler::{ListJobs, Watch};
 use print::tree::PrintServer;
-use restaurant::chain::MenuBook;
 use restaurant::menu_keeper::PutSetup;
 use restaurant::setup::{RestaurantSetup, Room};
 use restaurant::tree::RestaurantHandle;
+use restaurant_office::MenuBook;
 use tokio::task::JoinHandle;
 use tokio::time::sleep;
 

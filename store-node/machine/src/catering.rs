@@ -76,7 +76,7 @@ impl CateringDatabases {
         let touched = print_server.get().map(|server| server.touched.clone()).unwrap_or_default();
         let handle = restaurant::tree::register(context, store, orders, items, connection, touched, upstream);
         let prints_remotely = print_server.get().is_none();
-        Ok(Some(restaurant::pages::pages(handle, prints_remotely)))
+        Ok(Some(restaurant::pages::pages(handle, restaurant_online::store_routes, prints_remotely)))
     }
 
     /// Returns the print server, if `register_restaurant` has put it on this machine.

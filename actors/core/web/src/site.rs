@@ -68,6 +68,8 @@ pub struct Pages {
     routes: fn() -> Vec<GuardedRoute>,
     access: Vec<RouteAccess>,
     state: Arc<dyn Any + Send + Sync>,
+    /// Other parts of its product find these by their types.
+    further_states: Vec<Arc<dyn Any + Send + Sync>>,
     share: ShareState,
     banner: Option<BannerSource>,
     figures: Option<FigureSource>,
@@ -101,6 +103,7 @@ impl Pages {
             routes,
             access,
             state,
+            further_states: Vec::new(),
             share,
             banner: None,
             figures: None,
@@ -129,6 +132,13 @@ impl Pages {
     #[must_use]
     pub fn observed(self, observer: RequestObserver) -> Pages {
         Pages { observer: Some(observer), ..self }
+    }
+
+    /// [`Site::app_state`] finds this too.
+    #[must_use]
+    pub fn also(mut self, state: impl Any + Send + Sync) -> Pages {
+        self.further_states.push(Arc::new(state));
+        self
     }
 
     /// Hides the lines of the menu that this business has no use for; their pages stay reachable. `is_listed` is called
@@ -308,8 +318,14 @@ impl Site {
     }
 
     /// Returns the state of a feature's pages, if the node has that feature.
-    pub fn app_state<G: AppState>(&self) -> Option<&G> {
-        self.features.iter().find_map(|feature| feature.state.downcast_ref())
+    pub fn app_state<G: Any>(&self) -> Option<&G> {
+        let mut states = self.features.iter().flat_map(|feature| feature.further_states.iter().chain([&feature.state]));
+        states.find_map(|state| state.downcast_ref())
+    }
+
+    /// Tells whether any feature has this item, listed or not.
+    pub fn has_menu_item(&self, href: &str) -> bool {
+        self.features.iter().flat_map(|feature| feature.menu).any(|item| item.href == href)
     }
 
     /// Returns the state that the same feature has at a single shop's store server.

@@ -9,8 +9,8 @@ use domain::validation_error;
 use domain::word::word_of;
 use program::events::{EventKind, EventPublisher};
 use program::records::{
-    Author, BookPage, ListPlace, ListedRecord, RecordBook, RecordFields, RecordKind, RecordList, RecordOfKind,
-    RecordSheet, RecordState, RecordSubject, RecordUse,
+    ActionOutcome, Author, BookPage, ListPlace, ListedRecord, RecordBook, RecordFields, RecordKind, RecordList,
+    RecordOfKind, RecordSheet, RecordState, RecordSubject, RecordUse,
 };
 use ring::rand::SystemRandom;
 use serde::Serialize;
@@ -18,7 +18,7 @@ use serde_json::{Value, json};
 use strum::VariantArray;
 use web::components::dotted;
 use web::forms::picker::STORE_OPTIONS;
-use web::forms::{self, Choice, Field, FieldKind, choice};
+use web::forms::{self, Choice, Field, FieldKind, FormData, button, choice};
 use web::http_error::HttpError;
 use web::menu::MenuGroup;
 use web::places::store_names;
@@ -190,7 +190,9 @@ impl RecordBook for SavedReports {
             }
             values = stored.into();
         }
-        Ok(RecordSheet { fields, values, notes, actions: Vec::new() })
+        let is_in_use = subject.before.is_some_and(|before| !before.is_archived());
+        let actions = Vec::from_iter(is_in_use.then(|| button("test", l10n.tr("test"))));
+        Ok(RecordSheet { fields, values, notes, actions })
     }
 
     fn read(page: &ChannelsPage, subject: RecordSubject<'_>, fields: RecordFields) -> Result<RecordState, HttpError> {
@@ -217,6 +219,11 @@ impl RecordBook for SavedReports {
             ChannelEditError::Invalid(invalid) => HttpError::against_rules(forms::explain(&page.l10n, &invalid)),
             ChannelEditError::Database(error) => HttpError::internal(error),
         })
+    }
+
+    async fn act(page: &ChannelsPage, _: &ListedRecord, _: &FormData) -> Result<ActionOutcome, HttpError> {
+        deliveries::queue_tests(page).await.map_err(HttpError::internal)?;
+        Ok(ActionOutcome::Done(page.tr("channel-test-queued")))
     }
 
     async fn uses(page: &ChannelsPage, record: &ListedRecord) -> Result<Vec<RecordUse>, HttpError> {

@@ -119,7 +119,7 @@ fn actions_form(l10n: &Localizer) -> Form {
     Form::post("", PATH, buttons)
 }
 
-async fn queue_tests(page: &Page<OperateNode, SavedReports>) -> Result<(), DbErr> {
+pub(super) async fn queue_tests<R>(page: &Page<R, SavedReports>) -> Result<(), DbErr> {
     let outbox = &page.outbox;
     let settings = outbox.channels.settings();
     let by = &page.principal.name;

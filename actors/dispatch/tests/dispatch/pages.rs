@@ -121,11 +121,38 @@ fn mistakes_are_named_and_a_password_is_neither_shown_nor_sent_elsewhere() {
         owner.submit(MAIL, &mail_form(&[sign_in[0], sign_in[2]])).await;
         let moved = owner.post(MAIL, &mail_form(&[sign_in[0], sign_in[2], ("server", "localhost")])).await;
         assert!(moved.unwrap_err().contains("type the password for this server"));
-        for path in [MAIL, "/deliveries", "/api/v1/changes"] {
+        for path in [MAIL, "/deliveries/channel", "/api/v1/channels", "/api/v1/changes"] {
             let page = owner.page(path).await;
             assert!(page.contains("shop@example.com") && !page.contains("s3cret"), "{page}");
         }
         assert_eq!(status(&user(&mut shop, "operator", Role::Operator, &[]).await, MAIL).await, 403);
+        shop.close().await;
+    });
+}
+
+#[test]
+fn a_webhook_is_renamed_and_archived_by_rest_and_gets_nothing_meanwhile() {
+    in_system(async {
+        let mut shop = Shop::open().await;
+        let owner = shop.visitor("admin").await;
+        let new =
+            json!({ "kind": "webhook", "name": "bi", "url": "http://127.0.0.1:9/in", "events": ["shift.closed"] });
+        let mut hook = owner.send_json(Method::POST, "/api/v1/channels", &new).await;
+        assert!(hook["id"] == "webhook-bi" && !hook.to_string().contains("whsec_"), "{hook}");
+        assert!(owner.try_send_json(Method::POST, "/api/v1/channels", &new).await.is_err(), "its name is taken");
+        let secret = between(&owner.page(HOOK).await, "whsec_", "<").to_owned();
+
+        hook["title"] = json!("Sales board");
+        hook["archived"] = json!(true);
+        owner.send_json(Method::PUT, "/api/v1/channels/webhook-bi", &hook).await;
+        assert!(owner.page("/deliveries/channel?archived=true").await.contains("Sales board"));
+        owner.submit("/deliveries", &[("do", "test")]).await;
+        assert!(!owner.page(HOOK).await.contains("Recent deliveries"));
+
+        owner.submit(HOOK, &[("do", "unarchive")]).await;
+        owner.submit("/deliveries", &[("do", "test")]).await;
+        let page = owner.page(HOOK).await;
+        assert!(page.contains("Recent deliveries: 1") && page.contains(&secret), "{page}");
         shop.close().await;
     });
 }

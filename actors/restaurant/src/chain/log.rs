@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use super::menus::StoreMenuRow;
 use crate::setup::{ALL_ITEMS, MenuContent, MenuEntry, RestaurantSetup};
 
-pub(super) const AREA: &str = "menu";
+pub const AREA: &str = "menu";
 
 fn entry_records(entries: &[MenuEntry]) -> RecordsBySubject {
     let record = |entry: &MenuEntry| {
@@ -47,7 +47,7 @@ fn override_records(store: &str, row: &StoreMenuRow) -> RecordsBySubject {
     records
 }
 
-pub(super) fn of_chain(before: &MenuContent, after: &MenuContent) -> Vec<LoggedChange> {
+pub fn of_chain(before: &MenuContent, after: &MenuContent) -> Vec<LoggedChange> {
     let mut changes =
         LoggedChange::between_lists(AREA, &entry_records(&before.entries), &entry_records(&after.entries));
     if changes.is_empty() {
@@ -58,7 +58,7 @@ pub(super) fn of_chain(before: &MenuContent, after: &MenuContent) -> Vec<LoggedC
     changes
 }
 
-pub(super) fn of_store(store: &str, before: &StoreMenuRow, after: &StoreMenuRow) -> Vec<LoggedChange> {
+pub fn of_store(store: &str, before: &StoreMenuRow, after: &StoreMenuRow) -> Vec<LoggedChange> {
     let mut changes = LoggedChange::between_lists(
         AREA,
         &entry_records(&before.overrides.entries),
@@ -92,7 +92,7 @@ pub(crate) fn of_setup(store: &str, before: &RestaurantSetup, after: &Restaurant
 }
 
 /// The list of changes shows no store, so the name has that too.
-pub(crate) async fn name_dishes(db: &dyn Executor, changes: &mut [LoggedChange]) -> Result<(), DbErr> {
+pub async fn name_dishes(db: &dyn Executor, changes: &mut [LoggedChange]) -> Result<(), DbErr> {
     let subjects = Vec::from_iter(changes.iter().map(|change| change.subject.as_str()));
     let items = read::by_keys::<Item>(db, ITEMS, subjects).await?;
     for change in changes.iter_mut().filter(|change| change.subject != change.store) {

@@ -17,44 +17,44 @@ use uuid::Uuid;
 
 use crate::setup::{MenuContent, MenuEntry, ModifierGroup, NONE, ROWS_MAX, entry_mut};
 
-pub(crate) const CHAIN_KEY: &str = "chain";
+pub const CHAIN_KEY: &str = "chain";
 const STORE_PREFIX: &str = "store/";
 
-pub(crate) fn store_key(store: &str) -> String {
+pub fn store_key(store: &str) -> String {
     format!("{STORE_PREFIX}{store}")
 }
 
 /// Returns the default if there is no such row.
-pub(crate) async fn read_row<T: DeserializeOwned + Default>(db: &dyn Executor, key: &str) -> Result<T, DbErr> {
+pub async fn read_row<T: DeserializeOwned + Default>(db: &dyn Executor, key: &str) -> Result<T, DbErr> {
     Ok(read::by_keys(db, MENUS, [key]).await?.into_values().next().unwrap_or_default())
 }
 
 /// Says how one store's menu differs from the chain's.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub(crate) struct MenuOverrides {
+pub struct MenuOverrides {
     /// What an entry leaves out is as in the chain's entry for the same item or group.
-    pub(crate) entries: Vec<MenuEntry>,
-    pub(crate) modifiers: Vec<ModifierOverride>,
+    pub entries: Vec<MenuEntry>,
+    pub modifiers: Vec<ModifierOverride>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(inline)]
-pub(crate) struct ModifierOverride {
-    pub(crate) group: String,
-    pub(crate) name: String,
-    pub(crate) price: Option<Money>,
+pub struct ModifierOverride {
+    pub group: String,
+    pub name: String,
+    pub price: Option<Money>,
     /// The store does not offer it.
     #[serde(default)]
-    pub(crate) is_off: bool,
+    pub is_off: bool,
 }
 
 impl MenuOverrides {
-    pub(crate) fn modifier(&self, group: &str, name: &str) -> Option<&ModifierOverride> {
+    pub fn modifier(&self, group: &str, name: &str) -> Option<&ModifierOverride> {
         self.modifiers.iter().find(|own| own.group == group && own.name == name)
     }
 
     /// A group of which the store offers nothing is not asked for there.
-    pub(crate) fn applied_to(&self, chain: &MenuContent) -> MenuContent {
+    pub fn applied_to(&self, chain: &MenuContent) -> MenuContent {
         let mut content = chain.clone();
         for own in &self.entries {
             let entry = entry_mut(&mut content.entries, &own.what);
@@ -80,7 +80,7 @@ impl MenuOverrides {
         content
     }
 
-    pub(super) fn check(&self, chain: &MenuContent) -> Result<(), ValidationError> {
+    pub fn check(&self, chain: &MenuContent) -> Result<(), ValidationError> {
         require!(self.entries.len().max(self.modifiers.len()) <= ROWS_MAX, "", "bad-many-rows", max = ROWS_MAX);
         MenuContent { entries: self.entries.clone(), groups: chain.groups.clone() }.check()?;
         for own in &self.modifiers {
@@ -90,7 +90,7 @@ impl MenuOverrides {
     }
 
     /// Forgets the groups and modifiers that the chain no longer has.
-    pub(super) fn prune(&mut self, chain: &MenuContent) {
+    pub fn prune(&mut self, chain: &MenuContent) {
         let known = group_names(chain);
         self.modifiers.retain(|own| own.is_in(chain));
         for entry in &mut self.entries {
@@ -117,29 +117,29 @@ fn group_names(content: &MenuContent) -> BTreeSet<String> {
 /// The head office has this row for each restaurant.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub(crate) struct StoreMenuRow {
-    pub(crate) overrides: MenuOverrides,
+pub struct StoreMenuRow {
+    pub overrides: MenuOverrides,
     /// The version of the store's own menu, as it has last offered it.
-    pub(crate) own_version: Option<Uuid>,
+    pub own_version: Option<Uuid>,
     /// This version gives way to the chain's menu. A later one does not, so no edit at the store is dropped unseen.
-    pub(crate) replaced_version: Option<Uuid>,
+    pub replaced_version: Option<Uuid>,
 }
 
 impl StoreMenuRow {
-    pub(crate) fn has_own_menu(&self) -> bool {
+    pub fn has_own_menu(&self) -> bool {
         self.own_version.is_some() && self.own_version != self.replaced_version
     }
 }
 
 /// Holds the whole dataset.
 #[derive(Clone, Debug, Default)]
-pub(super) struct ChainMenus {
-    pub(super) chain: MenuContent,
-    pub(super) stores: BTreeMap<String, StoreMenuRow>,
+pub struct ChainMenus {
+    pub chain: MenuContent,
+    pub stores: BTreeMap<String, StoreMenuRow>,
 }
 
 impl ChainMenus {
-    pub(super) async fn read(db: &dyn Executor) -> Result<ChainMenus, DbErr> {
+    pub async fn read(db: &dyn Executor) -> Result<ChainMenus, DbErr> {
         let mut menus = ChainMenus::default();
         for row in encoded::all(db, MENUS).await? {
             let unreadable = |error| DbErr::Custom(format!("the menu \"{}\" cannot be read: {error}", row.key));
@@ -152,12 +152,12 @@ impl ChainMenus {
         Ok(menus)
     }
 
-    pub(super) fn store_mut(&mut self, store: &str) -> &mut StoreMenuRow {
+    pub fn store_mut(&mut self, store: &str) -> &mut StoreMenuRow {
         self.stores.entry(store.to_owned()).or_default()
     }
 
     /// Returns a store's overrides, or without one the chain's entries.
-    pub(super) fn entries_mut(&mut self, store: Option<&str>) -> &mut Vec<MenuEntry> {
+    pub fn entries_mut(&mut self, store: Option<&str>) -> &mut Vec<MenuEntry> {
         match store {
             Some(store) => &mut self.store_mut(store).overrides.entries,
             None => &mut self.chain.entries,
@@ -165,7 +165,7 @@ impl ChainMenus {
     }
 
     /// Replaces the group that was called `old_name`, or adds one. Dishes and overrides follow new names.
-    pub(super) fn put_group(&mut self, old_name: &str, group: &ModifierGroup) {
+    pub fn put_group(&mut self, old_name: &str, group: &ModifierGroup) {
         let Some(stored) = self.chain.groups.iter_mut().find(|stored| stored.name == old_name) else {
             self.chain.groups.push(group.clone());
             return;
@@ -192,7 +192,7 @@ impl ChainMenus {
         }
     }
 
-    pub(super) fn remove_group(&mut self, name: &str) {
+    pub fn remove_group(&mut self, name: &str) {
         self.chain.groups.retain(|group| group.name != name);
         self.chain.group_lists().for_each(|list| list.retain(|listed| listed != name));
     }

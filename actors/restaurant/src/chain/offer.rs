@@ -4,12 +4,9 @@ use std::cell::Cell;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use db::{Executor, node_settings};
-use link::apply::Peer;
-use link::datasets::{self, read};
-use link::requests::{self, EmptyBody, LinkRequest, Question, RequestRefusal, Responder, require_store};
+use link::datasets::read;
+use link::requests::{self, EmptyBody, LinkRequest, Question};
 use link::uplink::ASK_TIMEOUT;
-use messages::codec::to_body;
 use messages::v1::catalogue::MENUS;
 use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
@@ -19,8 +16,7 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 use uuid::Uuid;
 
-use super::MenuBook;
-use super::menus::{StoreMenuRow, read_row, store_key};
+use super::menus::{StoreMenuRow, store_key};
 use crate::menu_keeper::PublishedMenu;
 use crate::setup::MenuContent;
 
@@ -29,7 +25,7 @@ const OFFER_INTERVAL: Duration = Duration::from_secs(1);
 const PAUSE_AFTER_REFUSAL: Duration = Duration::from_secs(300);
 
 /// A repeat changes nothing.
-pub(super) enum OfferMenuRpc {}
+pub enum OfferMenuRpc {}
 
 impl LinkRequest for OfferMenuRpc {
     const ID: u32 = 36;
@@ -38,10 +34,10 @@ impl LinkRequest for OfferMenuRpc {
 }
 
 #[derive(Serialize, Deserialize)]
-pub(super) struct MenuOffer {
+pub struct MenuOffer {
     /// It is `None` if the store has no menu of its own.
-    version: Option<Uuid>,
-    content: MenuContent,
+    pub version: Option<Uuid>,
+    pub content: MenuContent,
 }
 
 /// Offers the store's own menu whenever the dataset shows that the head office does not have it.
@@ -65,36 +61,4 @@ pub(crate) fn task(
         Ok::<(), DbErr>(())
     };
     PeriodicTask::spec("restaurant/menu_offer", OFFER_INTERVAL, OFFER_INTERVAL, offer)
-}
-
-/// Own menus stay out of the dataset, which every store receives whole.
-fn setting_name(store: &str) -> String {
-    format!("menu/{store}")
-}
-
-pub(super) async fn offered_by(db: &dyn Executor, store: &str) -> Result<MenuContent, DbErr> {
-    node_settings::read(db, &setting_name(store)).await
-}
-
-impl MenuBook {
-    async fn keep_offer(&self, store: &str, offer: MenuOffer) -> Result<(), DbErr> {
-        let transaction = self.lock().await?;
-        let key = store_key(store);
-        let row = StoreMenuRow { own_version: offer.version, ..read_row(&transaction, &key).await? };
-        node_settings::write(&transaction, &setting_name(store), &offer.content).await?;
-        datasets::put(&transaction, MENUS, vec![(key, to_body(&row))]).await?;
-        self.publish(transaction).await
-    }
-}
-
-impl Responder<OfferMenuRpc> for MenuBook {
-    fn admit(&self, from: &Peer) -> Result<(), RequestRefusal> {
-        require_store(from, "only a store has a menu")
-    }
-
-    async fn respond(&self, from: &Peer, offer: MenuOffer) -> Result<EmptyBody, RequestRefusal> {
-        offer.content.check().map_err(|invalid| RequestRefusal::other(invalid.key))?;
-        self.keep_offer(&from.name, offer).await.map_err(RequestRefusal::other)?;
-        Ok(EmptyBody)
-    }
 }

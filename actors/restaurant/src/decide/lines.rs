@@ -18,13 +18,13 @@ use crate::order_error::OrderError;
 use crate::portion::Portion;
 use crate::setup::COURSE_MAX;
 
-pub(crate) const COUNT_MAX: u32 = 999;
+pub const COUNT_MAX: u32 = 999;
 /// An order must fit one answer to a till. This is room for about 500 plain lines.
 const ORDER_BYTES_MAX: usize = 400_000;
 /// An order with fewer dishes and modifiers than this fits without being measured.
 const SMALL_ORDER_ITEMS: usize = 50;
 
-pub(crate) fn require_notes(choice: &DishChoice) -> Result<(), OrderError> {
+pub fn require_notes(choice: &DishChoice) -> Result<(), OrderError> {
     require_text(&choice.note)?;
     require_text(&choice.allergy)
 }

@@ -18,7 +18,7 @@ use crate::order::{LineId, Order, OrderHead, OrderId, OrderLine};
 use crate::order_error::OrderError;
 
 /// Returns the order that accepting `online` would lead to, with its prices.
-pub(crate) fn quote(floor: &Floor, context: DecisionContext<'_>, online: &OnlineOrder) -> Result<Order, OrderError> {
+pub fn quote(floor: &Floor, context: DecisionContext<'_>, online: &OnlineOrder) -> Result<Order, OrderError> {
     let mut draft = DecisionDraft::new(floor, context, online.id, "");
     let order = draft.put_on_check(online)?;
     draft.order(order).cloned()

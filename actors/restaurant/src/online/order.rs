@@ -124,7 +124,7 @@ impl OnlineOrder {
 }
 
 impl OnlineLabel {
-    pub(crate) fn source(&self) -> String {
+    pub fn source(&self) -> String {
         format!("{} {}", self.channel, self.reference).trim().to_owned()
     }
 
@@ -141,7 +141,7 @@ impl OnlineLine {
         dotted(&[&format!("{} × {}", self.count, self.portion.full_name()), &self.notes(l10n)])
     }
 
-    pub(crate) fn notes(&self, l10n: &Localizer) -> String {
+    pub fn notes(&self, l10n: &Localizer) -> String {
         let allergy = match self.portion.allergy() {
             "" => String::new(),
             allergy => format!("{}: {allergy}", l10n.tr("phone-allergy")),
@@ -179,7 +179,7 @@ impl OnlineFailure {
 }
 
 impl OnlineProgress {
-    pub(crate) fn fail(&mut self, failure: OnlineFailure) {
+    pub fn fail(&mut self, failure: OnlineFailure) {
         let is_cancelled = matches!(failure, OnlineFailure::Withdrawn | OnlineFailure::Voided);
         self.status = if is_cancelled { OnlineStatus::Cancelled } else { OnlineStatus::Rejected };
         self.failure = Some(failure);

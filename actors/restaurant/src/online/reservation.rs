@@ -4,6 +4,7 @@ use chrono::{DateTime, FixedOffset, TimeDelta};
 use domain::validation::ValidationError;
 use domain::validation_error;
 use domain::word::word_of;
+use program::events::{Event, EventKind};
 use runtime::clock::Clock;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -46,11 +47,11 @@ pub enum ReservationStatus {
 }
 
 #[derive(Clone, Debug, Serialize, JsonSchema)]
-pub(crate) struct TableSeats {
-    pub(crate) name: String,
+pub struct TableSeats {
+    pub name: String,
     pub(crate) room: String,
     /// It is 0 if the floor plan does not say.
-    pub(crate) seats: u8,
+    pub seats: u8,
 }
 
 /// A table is wanted from `start` until just before `end`.
@@ -60,7 +61,7 @@ pub struct ReservedSpan {
     pub end: DateTime<FixedOffset>,
 }
 
-pub(crate) enum TableRefusal {
+pub enum TableRefusal {
     /// There is no such table, or none that is large enough.
     Unfit(ValidationError),
     /// Another time might do.
@@ -68,20 +69,19 @@ pub(crate) enum TableRefusal {
 }
 
 impl ReservedSpan {
-    pub(crate) fn new(start: DateTime<FixedOffset>, minutes: u32) -> ReservedSpan {
+    pub fn new(start: DateTime<FixedOffset>, minutes: u32) -> ReservedSpan {
         ReservedSpan { start, end: start + TimeDelta::minutes(minutes.into()) }
     }
 }
 
 impl ReservationStatus {
-    pub(crate) const ALL: [ReservationStatus; 5] =
-        [Self::Booked, Self::Seated, Self::Finished, Self::NoShow, Self::Cancelled];
+    pub const ALL: [ReservationStatus; 5] = [Self::Booked, Self::Seated, Self::Finished, Self::NoShow, Self::Cancelled];
 
-    pub(crate) fn name(self) -> &'static str {
+    pub fn name(self) -> &'static str {
         word_of(&self)
     }
 
-    pub(crate) fn holds_tables(self) -> bool {
+    pub fn holds_tables(self) -> bool {
         matches!(self, ReservationStatus::Booked | ReservationStatus::Seated)
     }
 }
@@ -92,7 +92,7 @@ impl TableReservation {
     }
 
     /// Summer time may begin or end while the guests sit.
-    pub(crate) fn local_end(&self, clock: &Clock) -> DateTime<FixedOffset> {
+    pub fn local_end(&self, clock: &Clock) -> DateTime<FixedOffset> {
         clock.local(self.span().end.timestamp_millis())
     }
 
@@ -101,14 +101,14 @@ impl TableReservation {
         self.start - SHOWN_BEFORE <= now && now < self.span().end
     }
 
-    pub(crate) fn holds(&self, table: &str, wanted: ReservedSpan) -> bool {
+    pub fn holds(&self, table: &str, wanted: ReservedSpan) -> bool {
         let overlaps = self.start < wanted.end && wanted.start < self.span().end;
         self.status.holds_tables() && overlaps && self.tables.iter().any(|own| own == table)
     }
 
     /// Checks the tables that it names, or gives it the smallest free table that seats the party (I-R11). A table that
     /// is named may have too few seats, because staff can add a chair. `clock` only gives the store's zone.
-    pub(crate) fn assign_tables(
+    pub fn assign_tables(
         &mut self,
         menu: &Menu,
         others: &[TableReservation],
@@ -148,7 +148,7 @@ impl TableReservation {
     }
 }
 
-pub(crate) fn all_tables(menu: &Menu) -> Vec<TableSeats> {
+pub fn all_tables(menu: &Menu) -> Vec<TableSeats> {
     let mut tables = Vec::new();
     for room in &menu.rooms {
         for name in &room.tables {
@@ -160,9 +160,17 @@ pub(crate) fn all_tables(menu: &Menu) -> Vec<TableSeats> {
 }
 
 /// Returns the tables that seat the party and that nobody has reserved, the smallest first.
-pub(crate) fn free_tables(menu: &Menu, others: &[TableReservation], span: ReservedSpan, guests: u8) -> Vec<TableSeats> {
+pub fn free_tables(menu: &Menu, others: &[TableReservation], span: ReservedSpan, guests: u8) -> Vec<TableSeats> {
     let mut tables = all_tables(menu);
     tables.retain(|table| table.seats >= guests && !others.iter().any(|other| other.holds(&table.name, span)));
     tables.sort_by_key(|table| table.seats);
     tables
+}
+
+impl Event for TableReservation {
+    const KIND: EventKind = EventKind::ReservationChanged;
+
+    fn store(&self) -> Option<&str> {
+        Some(&self.store)
+    }
 }

@@ -16,7 +16,7 @@ use super::reservation::TableReservation;
 use crate::floor::PortionsLeft;
 use crate::menu::Menu;
 
-pub(super) enum OnlineSyncRpc {}
+pub enum OnlineSyncRpc {}
 
 impl LinkRequest for OnlineSyncRpc {
     const ID: u32 = 37;
@@ -26,30 +26,30 @@ impl LinkRequest for OnlineSyncRpc {
 
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub(super) struct OnlineSyncRequest {
-    pub(super) menu_version: Uuid,
+pub struct OnlineSyncRequest {
+    pub menu_version: Uuid,
     /// It is sent only when the head office has asked for it.
-    pub(super) menu: Option<Arc<Menu>>,
-    pub(super) stop_list: BTreeMap<ItemCode, PortionsLeft>,
+    pub menu: Option<Arc<Menu>>,
+    pub stop_list: BTreeMap<ItemCode, PortionsLeft>,
     /// It has the orders that are open here, and those that the head office still takes for open.
-    pub(super) progress: BTreeMap<Uuid, OnlineProgress>,
-    pub(super) reservations_version: Uuid,
+    pub progress: BTreeMap<Uuid, OnlineProgress>,
+    pub reservations_version: Uuid,
     /// The guests of these reservations were seated at these tables.
-    pub(super) arrived: BTreeMap<Uuid, String>,
+    pub arrived: BTreeMap<Uuid, String>,
 }
 
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default)]
-pub(super) struct OnlineSyncResponse {
-    pub(super) wants_menu: bool,
+pub struct OnlineSyncResponse {
+    pub wants_menu: bool,
     /// The restaurant should report on these.
-    pub(super) open: Vec<Uuid>,
+    pub open: Vec<Uuid>,
     /// They are open, and the request has said nothing of them.
-    pub(super) orders: Vec<Arc<OnlineOrder>>,
+    pub orders: Vec<Arc<OnlineOrder>>,
     /// It names who has cancelled each of these orders.
-    pub(super) cancelled: BTreeMap<Uuid, String>,
+    pub cancelled: BTreeMap<Uuid, String>,
     /// These must be rejected, unless they are accepted by now.
-    pub(super) expired: Vec<Uuid>,
+    pub expired: Vec<Uuid>,
     /// It is `None` if the restaurant has the right ones.
-    pub(super) reservations: Option<Vec<TableReservation>>,
+    pub reservations: Option<Vec<TableReservation>>,
 }

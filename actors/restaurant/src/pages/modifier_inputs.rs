@@ -28,12 +28,12 @@ struct ModifierInput<'a> {
 }
 
 /// What `form_data` has chosen is ticked.
-pub(crate) fn render(l10n: &Localizer, menu: &Menu, dish: &Dish, form_data: &FormData) -> askama::Result<String> {
+pub fn render(l10n: &Localizer, menu: &Menu, dish: &Dish, form_data: &FormData) -> askama::Result<String> {
     let mut inputs_left = INPUTS_MAX;
     render_groups(l10n, menu, &dish.groups, &[], form_data, &mut inputs_left)
 }
 
-pub(crate) fn read(menu: &Menu, dish: &Dish, form_data: &FormData) -> Vec<ChosenModifier> {
+pub fn read(menu: &Menu, dish: &Dish, form_data: &FormData) -> Vec<ChosenModifier> {
     read_groups(menu, &dish.groups, &[], form_data)
 }
 

@@ -27,7 +27,7 @@ use web::site::Site;
 use web::texts::Localizer;
 
 use self::tabs::SetupTab;
-use crate::chain::{self, MenuBook};
+use crate::chain;
 use crate::menu::DISHES_MAX;
 use crate::menu_keeper::{PublishedMenu, PutSetup};
 use crate::setup::cells::find_tax;
@@ -51,7 +51,7 @@ pub(super) struct RestaurantSetupQuery {
 /// On a site that has the chain's menu too, a store without a menu of its own has no second place to edit one.
 pub(super) fn is_listed(site: &Site, line: &MenuItem) -> bool {
     let has_own_menu = || site.app_state::<RestaurantHandle>().is_some_and(|store| store.menu.borrow().is_own);
-    line.href != PATH || site.app_state::<MenuBook>().is_none() || has_own_menu()
+    line.href != PATH || !site.has_menu_item(chain::PATH) || has_own_menu()
 }
 
 /// Lists the dishes that the entries lead to, so that a mistyped code is seen at once.

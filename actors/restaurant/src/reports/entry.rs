@@ -15,10 +15,10 @@ pub(super) const CARD_TIP: &str = "card_tip";
 /// Its code is the tender's name, and its amount is without change and tip.
 pub(super) const TENDER: &str = "tender";
 
-pub(super) const TIME_FORMAT: &str = "%Y-%m-%d %H:%M:%S";
+pub const TIME_FORMAT: &str = "%Y-%m-%d %H:%M:%S";
 
 /// These follow `id` in [`ReportEntry::values`].
-pub(super) const COLUMNS: &[&str] = &[
+pub const COLUMNS: &[&str] = &[
     "business_day",
     "hour",
     "time",
@@ -43,45 +43,45 @@ pub(super) const COLUMNS: &[&str] = &[
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize, FromQueryResult)]
 #[serde(default)]
-pub(super) struct ReportEntry {
+pub struct ReportEntry {
     /// It follows from the command, so an entry that a restored store makes again has the same.
-    pub(super) id: String,
-    pub(super) business_day: NaiveDate,
+    pub id: String,
+    pub business_day: NaiveDate,
     /// A sale has the hour in which its order was opened.
-    pub(super) hour: i64,
+    pub hour: i64,
     /// This is the local date and time. Sales that an earlier release logged have none.
-    pub(super) time: String,
+    pub time: String,
     /// It is 0 if an earlier release logged the entry.
-    pub(super) at_ms: i64,
+    pub at_ms: i64,
     /// It is 0 for a phone, and where the till is not known.
-    pub(super) till: i64,
+    pub till: i64,
     /// The kind of an incident is the word of its `IncidentKind`.
-    pub(super) is_incident: bool,
-    pub(super) kind: String,
+    pub is_incident: bool,
+    pub kind: String,
     /// Only what a payment leaves has one.
-    pub(super) order_id: String,
+    pub order_id: String,
     /// This is who caused an incident or took a tender, and otherwise the table's waiter.
-    pub(super) waiter: String,
+    pub waiter: String,
     pub(super) table_waiter: String,
-    pub(super) place: String,
+    pub place: String,
     pub(super) guests: i64,
-    pub(super) code: String,
-    pub(super) name: String,
+    pub code: String,
+    pub name: String,
     /// This is the plain name of the dish, or of the dish that a modifier is in. Earlier releases did not know it.
     pub(super) dish: String,
     /// In thousandths.
-    pub(super) quantity: i64,
+    pub quantity: i64,
     /// In minor units.
-    pub(super) amount: i64,
-    pub(super) reason: String,
+    pub amount: i64,
+    pub reason: String,
     /// This JSON list has the `IncidentGoods` that must be written off. Without any it is empty.
-    pub(super) goods: String,
+    pub goods: String,
     /// The entry was made again from the trail, after a restore.
-    pub(super) is_redone: bool,
+    pub is_redone: bool,
 }
 
 impl ReportEntry {
-    pub(super) fn values(self) -> Vec<Value> {
+    pub fn values(self) -> Vec<Value> {
         vec![
             self.id.into(),
             self.business_day.into(),

@@ -9,7 +9,7 @@ use sea_orm::DatabaseConnection;
 
 use super::entry::ReportEntry;
 
-pub(super) struct HandInEntriesRpc;
+pub struct HandInEntriesRpc;
 
 impl LinkRequest for HandInEntriesRpc {
     const ID: u32 = 35;

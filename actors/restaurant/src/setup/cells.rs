@@ -16,7 +16,7 @@ use web::forms::cell;
 use super::schedule::MenuDay;
 use super::{MenuEntry, Modifier, ModifierGroup, NONE};
 
-pub(crate) fn number<T: FromStr>(row: &Value, column: &str) -> Result<Option<T>, ValidationError> {
+pub fn number<T: FromStr>(row: &Value, column: &str) -> Result<Option<T>, ValidationError> {
     let Some(text) = cell(row, column) else { return Ok(None) };
     let parsed = plain_amount(&text).trim_end_matches(['%', ' ']).parse();
     parsed.map(Some).map_err(|_| validation_error!(column, "bad-number", given = text))
@@ -34,7 +34,7 @@ pub(crate) fn flag(row: &Value, column: &str) -> Result<Option<bool>, Validation
 }
 
 /// Returns `row` with the cells that `changes` has.
-pub(crate) fn overlaid(mut row: Value, changes: &Value) -> Value {
+pub fn overlaid(mut row: Value, changes: &Value) -> Value {
     for (column, text) in changes.as_object().into_iter().flatten() {
         row[column] = text.clone();
     }
@@ -50,7 +50,7 @@ pub(crate) fn find_tax(rules: &TaxRules, text: &str) -> Option<TaxChoice> {
 }
 
 /// A class is stored by its id, so that it can be renamed.
-pub(crate) fn stored_tax(rules: &TaxRules, text: String) -> Result<String, ValidationError> {
+pub fn stored_tax(rules: &TaxRules, text: String) -> Result<String, ValidationError> {
     if text == NONE {
         return Ok(text);
     }
@@ -68,7 +68,7 @@ fn parse_hours(text: &str) -> Result<Hours, ValidationError> {
 }
 
 impl MenuEntry {
-    pub(crate) fn cells(&self, rules: &TaxRules) -> Value {
+    pub fn cells(&self, rules: &TaxRules) -> Value {
         json!({
             "what": self.what,
             "station": self.station,
@@ -85,7 +85,7 @@ impl MenuEntry {
         })
     }
 
-    pub(crate) fn of_cells(row: &Value, rules: &TaxRules) -> Result<MenuEntry, ValidationError> {
+    pub fn of_cells(row: &Value, rules: &TaxRules) -> Result<MenuEntry, ValidationError> {
         let tax = |column| cell(row, column).map(|text| stored_tax(rules, text)).transpose();
         let mut days = BTreeSet::new();
         for range in list(row, "days") {
@@ -110,12 +110,12 @@ impl MenuEntry {
 
 impl ModifierGroup {
     /// The modifiers have rows of their own.
-    pub(crate) fn cells(&self) -> Value {
+    pub fn cells(&self) -> Value {
         let ModifierGroup { name, least, most, free, .. } = self;
         json!({ "group": name, "least": least.to_string(), "most": most.to_string(), "free": free.to_string() })
     }
 
-    pub(crate) fn of_cells(row: &Value, modifiers: Vec<Modifier>) -> Result<ModifierGroup, ValidationError> {
+    pub fn of_cells(row: &Value, modifiers: Vec<Modifier>) -> Result<ModifierGroup, ValidationError> {
         let least = number(row, "least")?.unwrap_or(0);
         let most = number(row, "most")?.unwrap_or(least.max(1));
         let free = number(row, "free")?.unwrap_or(0);
@@ -123,18 +123,18 @@ impl ModifierGroup {
     }
 
     /// Returns a row for each modifier, with the cells of the group too.
-    pub(crate) fn modifier_rows(&self) -> impl Iterator<Item = Value> {
+    pub fn modifier_rows(&self) -> impl Iterator<Item = Value> {
         self.modifiers.iter().map(|modifier| overlaid(self.cells(), &modifier.cells()))
     }
 }
 
 impl Modifier {
-    pub(crate) fn cells(&self) -> Value {
+    pub fn cells(&self) -> Value {
         let Modifier { name, price, station, item, groups } = self;
         json!({ "name": name, "price": price, "apart": station, "item": item, "nested": groups.join(", ") })
     }
 
-    pub(crate) fn of_cells(row: &Value) -> Result<Modifier, ValidationError> {
+    pub fn of_cells(row: &Value) -> Result<Modifier, ValidationError> {
         Ok(Modifier {
             name: cell(row, "name").unwrap_or_default(),
             price: number(row, "price")?.unwrap_or_default(),

@@ -59,13 +59,13 @@ impl ModifierGroup {
     }
 
     /// Returns whether its choices can be the parts of a combo.
-    pub(crate) fn offers_parts(&self) -> bool {
+    pub fn offers_parts(&self) -> bool {
         self.names_a_station() || self.modifiers.iter().all(|modifier| modifier.item.is_some())
     }
 }
 
 /// Returns the entry for an item or a group, which is added if there is none.
-pub(crate) fn entry_mut<'a>(entries: &'a mut Vec<MenuEntry>, what: &str) -> &'a mut MenuEntry {
+pub fn entry_mut<'a>(entries: &'a mut Vec<MenuEntry>, what: &str) -> &'a mut MenuEntry {
     let index = entries.iter().position(|entry| is_same_name(&entry.what, what)).unwrap_or(entries.len());
     if index == entries.len() {
         entries.push(MenuEntry::of(what));
@@ -78,15 +78,15 @@ impl MenuContent {
         self.entries.is_empty() && self.groups.is_empty()
     }
 
-    pub(crate) fn entry(&self, what: &str) -> Option<&MenuEntry> {
+    pub fn entry(&self, what: &str) -> Option<&MenuEntry> {
         self.entries.iter().find(|entry| is_same_name(&entry.what, what))
     }
 
-    pub(crate) fn group(&self, name: &str) -> Option<&ModifierGroup> {
+    pub fn group(&self, name: &str) -> Option<&ModifierGroup> {
         self.groups.iter().find(|group| is_same_name(&group.name, name))
     }
 
-    pub(crate) fn groups_of<'a>(&'a self, entry: &'a MenuEntry) -> impl Iterator<Item = &'a ModifierGroup> + Clone {
+    pub fn groups_of<'a>(&'a self, entry: &'a MenuEntry) -> impl Iterator<Item = &'a ModifierGroup> + Clone {
         self.groups.iter().filter(|group| entry.groups.contains(&group.name))
     }
 
@@ -95,11 +95,11 @@ impl MenuContent {
     }
 
     /// Returns the codes of the items that modifiers name.
-    pub(crate) fn part_codes(&self) -> BTreeSet<&str> {
+    pub fn part_codes(&self) -> BTreeSet<&str> {
         self.modifiers().filter_map(|modifier| Some(modifier.item.as_ref()?.0.as_str())).collect()
     }
 
-    pub(crate) fn stations(&self) -> BTreeSet<&str> {
+    pub fn stations(&self) -> BTreeSet<&str> {
         let of_entries = self.entries.iter().filter_map(|entry| entry.station.as_deref());
         let of_modifiers = self.modifiers().filter_map(|modifier| modifier.station.as_deref());
         of_entries.chain(of_modifiers).filter(|station| *station != NONE).collect()
@@ -112,7 +112,7 @@ impl MenuContent {
     }
 
     /// Spells each modifier group as it is called, and each station in one way.
-    pub(crate) fn unify_spelling(&mut self) {
+    pub fn unify_spelling(&mut self) {
         let groups = BTreeMap::from_iter(self.groups.iter().map(|group| (name_form(&group.name), group.name.clone())));
         for name in self.group_lists().flatten() {
             if let Some(known) = groups.get(&name_form(name)) {
@@ -127,7 +127,7 @@ impl MenuContent {
         }
     }
 
-    pub(crate) fn check(&self) -> Result<(), ValidationError> {
+    pub fn check(&self) -> Result<(), ValidationError> {
         let rows = [self.entries.len(), self.groups.len(), self.modifiers().count()];
         require!(rows.iter().all(|rows| *rows <= ROWS_MAX), "", "bad-many-rows", max = ROWS_MAX);
         check_unique(self.entries.iter().map(|entry| &entry.what), domain::item::GROUP_CHARS_MAX)?;
@@ -142,11 +142,7 @@ impl MenuContent {
     }
 
     /// Checks the items that modifiers name, unless they did so `before`. `items` has those that exist, by their codes.
-    pub(crate) fn check_new_parts(
-        &self,
-        before: &MenuContent,
-        items: &BTreeMap<String, Item>,
-    ) -> Result<(), ValidationError> {
+    pub fn check_new_parts(&self, before: &MenuContent, items: &BTreeMap<String, Item>) -> Result<(), ValidationError> {
         for code in self.part_codes().difference(&before.part_codes()) {
             let item = items.get(*code).ok_or_else(|| validation_error!("", "bad-menu-item", code = code))?;
             require!(item.unit.is_piece(), "", "bad-menu-weighed", name = item.name);
@@ -154,7 +150,7 @@ impl MenuContent {
         Ok(())
     }
 
-    pub(crate) fn check_entry(&self, entry: &MenuEntry) -> Result<(), ValidationError> {
+    pub fn check_entry(&self, entry: &MenuEntry) -> Result<(), ValidationError> {
         let MenuEntry { what, station, course, half_percent, groups, .. } = entry;
         self.check_station_and_groups(station.as_deref(), if *groups == [NONE] { &[] } else { groups })?;
         require!(course.is_none_or(|course| (1..=COURSE_MAX).contains(&course)), "", "bad-course", name = what);

@@ -89,20 +89,20 @@ impl MenuEntry {
         self
     }
 
-    pub(crate) fn is_served(&self) -> bool {
+    pub fn is_served(&self) -> bool {
         self.is_off != Some(true)
     }
 }
 
 /// Finds the entries of items. A code must match exactly, and a group in any case.
-pub(crate) struct EntryFinder<'a> {
+pub struct EntryFinder<'a> {
     content: &'a MenuContent,
     by_code: BTreeMap<&'a str, usize>,
     by_group: BTreeMap<String, usize>,
 }
 
 impl<'a> EntryFinder<'a> {
-    pub(crate) fn new(content: &'a MenuContent) -> EntryFinder<'a> {
+    pub fn new(content: &'a MenuContent) -> EntryFinder<'a> {
         let names = content.entries.iter().map(|entry| entry.what.as_str());
         EntryFinder {
             content,
@@ -116,17 +116,17 @@ impl<'a> EntryFinder<'a> {
     }
 
     /// Returns the index of the group's entry, or else of [`ALL_ITEMS`].
-    pub(crate) fn group_index(&self, group: Option<&str>) -> Option<usize> {
+    pub fn group_index(&self, group: Option<&str>) -> Option<usize> {
         group.and_then(|name| self.by_group.get(&name_form(name))).or(self.by_code.get(ALL_ITEMS)).copied()
     }
 
     /// Returns the index of the narrowest entry that covers the item.
-    pub(crate) fn index(&self, item: &Item) -> Option<usize> {
+    pub fn index(&self, item: &Item) -> Option<usize> {
         self.own_index(item).or_else(|| self.group_index(item.group.as_deref()))
     }
 
     /// Returns all that holds for the item, or `None` if no entry covers it.
-    pub(crate) fn resolve(&self, item: &Item) -> Option<MenuEntry> {
+    pub fn resolve(&self, item: &Item) -> Option<MenuEntry> {
         let own = &self.content.entries[self.index(item)?];
         let wider = self.group_index(item.group.as_deref()).map_or(own, |index| &self.content.entries[index]);
         Some(own.or(wider).settled())
@@ -163,7 +163,7 @@ impl<'a> EntryFinder<'a> {
     ///
     /// A main course with a side is set up just like a combo, so this only leads to a question. Store servers of an
     /// earlier release make no ticket for such a dish until it is answered.
-    pub(crate) fn may_be_combo(&self, item: &Item) -> bool {
+    pub fn may_be_combo(&self, item: &Item) -> bool {
         let Some(index) = self.index(item) else { return false };
         let own = &self.content.entries[index];
         let wider = self.group_index(item.group.as_deref()).map_or(own, |index| &self.content.entries[index]);
@@ -176,7 +176,7 @@ impl<'a> EntryFinder<'a> {
     }
 
     /// Sorts covered items by their entries and names, and keeps those of one group together.
-    pub(crate) fn sort(&self, items: &mut [&Item]) {
+    pub fn sort(&self, items: &mut [&Item]) {
         // A dish does not move to the end of its group just because it has got an entry.
         let rank = |item: &Item| self.own_index(item).into_iter().chain(self.group_index(item.group.as_deref())).min();
         items.sort_by_cached_key(|item| (rank(item), item.name.clone()));
@@ -190,7 +190,7 @@ impl<'a> EntryFinder<'a> {
     }
 
     /// Returns the names of the entries that cover none of these items.
-    pub(crate) fn unused<'i>(&self, items: impl Iterator<Item = &'i Item>) -> Vec<String> {
+    pub fn unused<'i>(&self, items: impl Iterator<Item = &'i Item>) -> Vec<String> {
         let used =
             BTreeSet::from_iter(items.flat_map(|item| [self.own_index(item), self.group_index(item.group.as_deref())]));
         let unused = self.content.entries.iter().enumerate().filter(|(index, _)| !used.contains(&Some(*index)));

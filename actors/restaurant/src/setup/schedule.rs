@@ -29,7 +29,7 @@ pub enum MenuDay {
 }
 
 impl MenuDay {
-    pub(crate) fn label(self, l10n: &Localizer) -> String {
+    pub fn label(self, l10n: &Localizer) -> String {
         l10n.tr(&format!("menu-day-{self}"))
     }
 

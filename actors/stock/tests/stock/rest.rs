@@ -65,6 +65,25 @@ fn a_repeated_request_posts_and_reverses_once_at_the_head_office_and_through_a_s
 }
 
 #[test]
+fn an_archived_supplier_is_no_longer_offered() {
+    in_system(async {
+        let (shop, _stock, admin) = open().await;
+        admin.send_json(Method::POST, SUPPLIERS, &json!({ "name": "Old Farm" })).await;
+        admin.submit("/stock/suppliers?id=2", &[("do", "archive")]).await;
+        admin
+            .submit("/stock/suppliers?id=2", &[("do", "supplier"), ("name", "Old Farm"), ("interval_days", "7")])
+            .await;
+        assert_eq!(admin.json(SUPPLIERS).await["suppliers"][1]["archived"], true);
+        for (path, is_listed) in
+            [("/stock/suppliers", false), ("/stock/item?item=MILK", false), ("/stock/suppliers?archived=true", true)]
+        {
+            assert_eq!(admin.page(path).await.contains("Old Farm"), is_listed, "{path}");
+        }
+        shop.close().await;
+    });
+}
+
+#[test]
 fn an_item_has_an_article_and_a_price_with_each_of_its_suppliers() {
     in_system(async {
         let (shop, _stock, admin) = open().await;

@@ -14,15 +14,15 @@ use crate::setup::{PriceScale, RefundRule, Show, TariffRule, TicketPrice, VenueS
 const JSON_BYTES_MAX: usize = 200 * 1024;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-pub(crate) struct ChainProgramme {
+pub struct ChainProgramme {
     /// To rename a show, send it with its id. A new one needs none.
-    pub(crate) shows: Vec<Show>,
-    pub(crate) prices: Vec<TicketPrice>,
+    pub shows: Vec<Show>,
+    pub prices: Vec<TicketPrice>,
     #[serde(default)]
     pub(crate) refunds: Vec<RefundRule>,
     /// To rename a scale, change its name here and in its prices.
     #[serde(default)]
-    pub(crate) scales: Vec<PriceScale>,
+    pub scales: Vec<PriceScale>,
     #[serde(default)]
     pub(crate) tariff_rules: BTreeMap<String, TariffRule>,
 }
@@ -41,7 +41,7 @@ impl From<ChainProgramme> for VenueSetup {
 
 impl ChainProgramme {
     /// Gives ids to what is new since `before`.
-    pub(super) fn checked(mut setup: VenueSetup, before: &VenueSetup) -> Result<ChainProgramme, ValidationError> {
+    pub fn checked(mut setup: VenueSetup, before: &VenueSetup) -> Result<ChainProgramme, ValidationError> {
         setup.check()?;
         setup.check_spelling(before)?;
         setup.assign_ids(before);
@@ -61,7 +61,7 @@ impl ChainProgramme {
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 #[schemars(inline)]
-pub(crate) enum FollowedPart {
+pub enum FollowedPart {
     #[default]
     Nothing,
     Shows,
@@ -69,10 +69,10 @@ pub(crate) enum FollowedPart {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-pub(crate) struct VenueMembership {
+pub struct VenueMembership {
     /// With `shows` the venue sets its own prices, and a scale that it lacks starts with those of the chain.
-    pub(crate) follows: FollowedPart,
+    pub follows: FollowedPart,
     /// The venue's own shows, scales and rules of these names give way to the chain's, although they differ.
     #[serde(default)]
-    pub(crate) replaces: BTreeSet<String>,
+    pub replaces: BTreeSet<String>,
 }

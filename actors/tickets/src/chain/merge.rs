@@ -21,12 +21,12 @@ fn fitted(chain: &ChainProgramme, venue: &Programme) -> VenueSetup {
     chain
 }
 
-pub(crate) fn has_zone(venue: &Programme, zone: &String) -> bool {
+pub fn has_zone(venue: &Programme, zone: &String) -> bool {
     zone.is_empty() || venue.halls.values().any(|hall| hall.zones.contains(zone))
 }
 
 /// Names what the venue has of its own, and the chain has too but with other values.
-pub(crate) fn differing_names(chain: &ChainProgramme, venue: &Programme, follows: FollowedPart) -> BTreeSet<String> {
+pub fn differing_names(chain: &ChainProgramme, venue: &Programme, follows: FollowedPart) -> BTreeSet<String> {
     let chain = fitted(chain, venue);
     let mut own = VenueSetup::clone(&venue.setup);
     own.take_office_rows();

@@ -17,7 +17,7 @@ use crate::setup::VenueSetup;
 use crate::setup::office_parts::ChainRevisions;
 
 /// A repeat changes nothing.
-pub(super) enum SyncProgrammeRpc {}
+pub enum SyncProgrammeRpc {}
 
 impl LinkRequest for SyncProgrammeRpc {
     const ID: u32 = 41;
@@ -26,43 +26,43 @@ impl LinkRequest for SyncProgrammeRpc {
 }
 
 #[derive(Default, Serialize, Deserialize)]
-pub(super) struct VenueNews {
+pub struct VenueNews {
     /// It is `None` until the venue has had a delivery since its start.
-    pub(super) receipt: Option<DeliveryReceipt>,
+    pub receipt: Option<DeliveryReceipt>,
     /// The venue has had this before, and it is newer than what the head office has just delivered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) newer: Option<ProgrammeDelivery>,
-    pub(super) outcomes: BTreeMap<Uuid, PlanningOutcome>,
+    pub newer: Option<ProgrammeDelivery>,
+    pub outcomes: BTreeMap<Uuid, PlanningOutcome>,
     /// It is left out if the head office has it.
-    pub(super) schedule: Option<VenueSchedule>,
-    pub(super) schedule_digest: u64,
+    pub schedule: Option<VenueSchedule>,
+    pub schedule_digest: u64,
 }
 
 #[derive(Serialize, Deserialize)]
-pub(super) struct OfficeNews {
+pub struct OfficeNews {
     /// It is left out if the venue has it.
-    pub(super) delivery: Option<ProgrammeDelivery>,
+    pub delivery: Option<ProgrammeDelivery>,
     /// These are the oldest orders that have no outcome.
-    pub(super) orders: Vec<PlanningOrder>,
-    pub(super) schedule_digest: u64,
+    pub orders: Vec<PlanningOrder>,
+    pub schedule_digest: u64,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) struct ProgrammeDelivery {
-    pub(crate) revisions: ChainRevisions,
-    pub(crate) membership: VenueMembership,
-    pub(crate) programme: ChainProgramme,
+pub struct ProgrammeDelivery {
+    pub revisions: ChainRevisions,
+    pub membership: VenueMembership,
+    pub programme: ChainProgramme,
 }
 
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
-pub(crate) struct DeliveryReceipt {
-    pub(crate) revisions: ChainRevisions,
-    pub(crate) refusal: Option<VenueRefusal>,
+pub struct DeliveryReceipt {
+    pub revisions: ChainRevisions,
+    pub refusal: Option<VenueRefusal>,
 }
 
 /// The venue words it, because the head office may run a release that lacks the text.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
-pub(crate) struct VenueRefusal {
+pub struct VenueRefusal {
     code: String,
     /// The key is the code of a language.
     texts: BTreeMap<String, String>,
@@ -77,35 +77,35 @@ impl From<ValidationError> for VenueRefusal {
 }
 
 impl VenueRefusal {
-    pub(crate) fn text(&self, language: Language) -> String {
+    pub fn text(&self, language: Language) -> String {
         self.texts.get(language.code()).unwrap_or(&self.code).clone()
     }
 }
 
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
-pub(crate) struct PlanningOrder {
-    pub(crate) id: Uuid,
-    pub(crate) at_ms: i64,
-    pub(crate) by: String,
-    pub(crate) change: ScheduleChange,
+pub struct PlanningOrder {
+    pub id: Uuid,
+    pub at_ms: i64,
+    pub by: String,
+    pub change: ScheduleChange,
     /// These are the head office's ids of what the change names, which may be renamed while the order waits.
-    pub(crate) show: Option<ShowId>,
-    pub(crate) scale: Option<u32>,
+    pub show: Option<ShowId>,
+    pub scale: Option<u32>,
     /// This has the [`fingerprint`] of each session as the head office knew it.
-    pub(crate) seen: BTreeMap<SessionId, u64>,
+    pub seen: BTreeMap<SessionId, u64>,
 }
 
 /// Sales, publishing and renamings leave it as it is.
-pub(crate) fn fingerprint(session: &Session, setup: &VenueSetup) -> u64 {
+pub fn fingerprint(session: &Session, setup: &VenueSetup) -> u64 {
     let show = setup.show(&session.show).map(|show| show.id);
     let scale = setup.scales.iter().find(|scale| scale.name == session.scale).map(|scale| scale.id);
     crate::digest(&(session.starts, session.hall, show, scale))
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
-pub(crate) struct PlanningOutcome {
+pub struct PlanningOutcome {
     /// This many sessions were planned or changed.
-    pub(crate) count: usize,
+    pub count: usize,
     /// With a refusal nothing was changed.
-    pub(crate) refusal: Option<VenueRefusal>,
+    pub refusal: Option<VenueRefusal>,
 }

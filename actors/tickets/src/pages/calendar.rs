@@ -143,7 +143,7 @@ impl WeekCalendar {
 }
 
 #[derive(Deserialize)]
-pub(super) struct CalendarForm {
+pub struct CalendarForm {
     #[serde(rename = "do", deserialize_with = "parsed")]
     action: Option<ScheduleAction>,
     /// The ids are separated by commas.
@@ -195,7 +195,7 @@ impl CalendarForm {
     }
 }
 
-pub(super) async fn act<D: ScheduleDesk>(page: D, FormBody(form): FormBody<Lenient<CalendarForm>>) -> HttpResult {
+pub async fn act<D: ScheduleDesk>(page: D, FormBody(form): FormBody<Lenient<CalendarForm>>) -> HttpResult {
     let done = async {
         let shift = form.shift(page.l10n())?;
         let change = form.change(shift);
@@ -224,10 +224,10 @@ pub(super) async fn act<D: ScheduleDesk>(page: D, FormBody(form): FormBody<Lenie
     }
 }
 
-pub(super) async fn style() -> HttpResponse {
+pub async fn style() -> HttpResponse {
     asset("css", include_str!("../../assets/calendar.css"))
 }
 
-pub(super) async fn script() -> HttpResponse {
+pub async fn script() -> HttpResponse {
     asset("javascript", include_str!("../../assets/calendar.js"))
 }

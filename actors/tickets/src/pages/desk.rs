@@ -19,9 +19,10 @@ use crate::programme::HallHead;
 use crate::schedule::{ScheduleChange, VenueSchedule};
 use crate::setup::VenueSetup;
 
-pub(super) type SetupEdit = Box<dyn FnOnce(VenueSetup) -> Result<VenueSetup, ValidationError> + Send>;
+pub type SetupEdit = Box<dyn FnOnce(VenueSetup) -> Result<VenueSetup, ValidationError> + Send>;
 
-pub(super) trait SetupDesk: FromRequest {
+#[expect(async_fn_in_trait, reason = "pages run on one thread")]
+pub trait SetupDesk: FromRequest {
     const PATH: &str;
     const TABS: &[setup::VenueSetupTab];
 
@@ -37,7 +38,8 @@ pub(super) trait SetupDesk: FromRequest {
     fn render_setup(&self, title: Option<&str>, layout: PageLayout) -> HttpResult;
 }
 
-pub(super) trait ScheduleDesk: FromRequest {
+#[expect(async_fn_in_trait, reason = "pages run on one thread")]
+pub trait ScheduleDesk: FromRequest {
     /// The calendar's style sheet and script have this address, with their endings.
     const ASSETS: &str;
     const HAS_SESSION_PAGES: bool;
@@ -55,7 +57,7 @@ pub(super) trait ScheduleDesk: FromRequest {
     async fn render_week(&self, layout: PageLayout) -> HttpResult;
 }
 
-pub(super) enum DeskAnswer {
+pub enum DeskAnswer {
     /// This many sessions were planned or changed.
     Done(usize),
     /// The page at this address says what has become of the change.

@@ -31,7 +31,7 @@ pub(super) enum DetailedKind {
 }
 
 #[derive(Clone, Deserialize)]
-pub(super) struct DetailsQuery {
+pub struct DetailsQuery {
     kind: DetailedKind,
     name: String,
 }
@@ -161,11 +161,11 @@ impl DetailsQuery {
     }
 }
 
-pub(super) async fn page<D: SetupDesk>(page: D, query: Query<Lenient<DetailsQuery>>) -> HttpResult {
+pub async fn page<D: SetupDesk>(page: D, query: Query<Lenient<DetailsQuery>>) -> HttpResult {
     query.render(&page, query.form(&page).await?, Flash::default())
 }
 
-pub(super) async fn save<D: SetupDesk>(
+pub async fn save<D: SetupDesk>(
     page: D,
     query: Query<Lenient<DetailsQuery>>,
     FormBody(sent): FormBody<FormData>,

@@ -1,10 +1,10 @@
 //! The customers' pages: choose a session and seats, and get a number to pay with at the box office.
 //! The online shop draws its pages from the same parts.
 
-pub(super) mod front;
-pub(super) mod listing;
-pub(super) mod offer;
-pub(super) mod views;
+pub mod front;
+pub mod listing;
+pub mod offer;
+pub mod views;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -56,7 +56,7 @@ pub(super) fn routes() -> Vec<GuardedRoute> {
     ]
 }
 
-pub(super) fn html(part: &impl Template) -> Result<String, HttpError> {
+pub fn html(part: &impl Template) -> Result<String, HttpError> {
     part.render().map_err(HttpError::internal)
 }
 

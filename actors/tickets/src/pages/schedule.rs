@@ -99,7 +99,7 @@ pub(super) async fn submit(
 }
 
 #[derive(Deserialize)]
-pub(super) struct ScheduleQuery {
+pub struct ScheduleQuery {
     #[serde(deserialize_with = "parsed")]
     from: Option<NaiveDate>,
     /// This many sessions have just been planned.
@@ -109,7 +109,7 @@ pub(super) struct ScheduleQuery {
     changed: Option<u32>,
 }
 
-pub(super) async fn page<D: ScheduleDesk>(page: D, query: Query<Lenient<ScheduleQuery>>) -> HttpResult {
+pub async fn page<D: ScheduleDesk>(page: D, query: Query<Lenient<ScheduleQuery>>) -> HttpResult {
     let done = query.planned.map(|count| page.l10n().tr_with("schedule-done", [("count", count.into())]));
     let changed = query.changed.map(|count| page.l10n().tr_with("schedule-changed", [("count", count.into())]));
     render(&page, query.from, Flash::done(done.or(changed))).await
@@ -189,7 +189,7 @@ fn read_series(l10n: &Localizer, programme: &Programme, sent: &FormData) -> Resu
     Ok(SeriesForm { from, change })
 }
 
-pub(super) async fn plan<D: ScheduleDesk>(page: D, FormBody(sent): FormBody<FormData>) -> HttpResult {
+pub async fn plan<D: ScheduleDesk>(page: D, FormBody(sent): FormBody<FormData>) -> HttpResult {
     let planned = async {
         let programme = page.schedule(Range::default()).await?.programme;
         let SeriesForm { from, change } = read_series(page.l10n(), &programme, &sent)?;
@@ -202,7 +202,7 @@ pub(super) async fn plan<D: ScheduleDesk>(page: D, FormBody(sent): FormBody<Form
 }
 
 /// Returns a title such as "Hamlet, 2026-01-31 19:00".
-pub(super) fn title(l10n: &Localizer, session: &Session) -> String {
+pub fn title(l10n: &Localizer, session: &Session) -> String {
     let title = format!("{}, {}", session.show, l10n.moment(session.starts));
     if session.is_cancelled { l10n.tr_with("cancelled", [("name", title.into())]) } else { title }
 }

@@ -23,26 +23,26 @@ pub(super) const PATH: &str = "/tickets/setup";
 const TAXED_GRIDS: [&str; 2] = ["shows", "passes"];
 
 #[derive(Deserialize)]
-pub(super) struct VenueSetupQuery {
+pub struct VenueSetupQuery {
     tab: String,
     done: String,
 }
 
 /// The other fields depend on the tab, which reads and validates them.
 #[derive(Deserialize)]
-pub(super) struct VenueSetupForm {
+pub struct VenueSetupForm {
     tab: String,
 }
 
 /// A part of the set-up, with a page of its own. Names are those of the fields of [`VenueSetup`].
-pub(super) struct VenueSetupTab {
+pub struct VenueSetupTab {
     name: &'static str,
     address: &'static str,
     grids: &'static [InputGrid],
     numbers: &'static [&'static str],
 }
 
-pub(super) const TABS: [VenueSetupTab; 4] = [
+pub const TABS: [VenueSetupTab; 4] = [
     VenueSetupTab {
         name: "shows",
         address: PATH,
@@ -110,7 +110,7 @@ impl VenueSetupTab {
     }
 
     /// The limits are each venue's own.
-    pub(super) const fn for_chain(&self, address: &'static str) -> VenueSetupTab {
+    pub const fn for_chain(&self, address: &'static str) -> VenueSetupTab {
         VenueSetupTab { address, numbers: &[], ..*self }
     }
 
@@ -231,14 +231,14 @@ async fn render<D: SetupDesk>(
     page.render_setup(None, layout)
 }
 
-pub(super) async fn page<D: SetupDesk>(page: D, query: Query<Lenient<VenueSetupQuery>>) -> HttpResult {
+pub async fn page<D: SetupDesk>(page: D, query: Query<Lenient<VenueSetupQuery>>) -> HttpResult {
     let setup = page.setup().await?;
     let tax = tax_rules(&page).await?;
     let done = (query.done == "save").then(|| page.l10n().tr("saved"));
     render(&page, VenueSetupTab::named::<D>(&query.tab), &setup, &tax, Flash::done(done)).await
 }
 
-pub(super) async fn save<D: SetupDesk>(page: D, FormBody(form): FormBody<Lenient<VenueSetupForm>>) -> HttpResult {
+pub async fn save<D: SetupDesk>(page: D, FormBody(form): FormBody<Lenient<VenueSetupForm>>) -> HttpResult {
     let tab = VenueSetupTab::named::<D>(&form.tab);
     let sent = form.pairs;
     let l10n = page.l10n();

@@ -10,10 +10,10 @@ use super::{RefundRule, Show, ShowId, TicketPrice, VenueSetup};
 
 /// Each is the time of the last save in Unix milliseconds, so it also grows across a restore.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct ChainRevisions {
+pub struct ChainRevisions {
     /// It is 0 for a venue that follows nothing.
-    pub(crate) programme: i64,
-    pub(crate) membership: i64,
+    pub programme: i64,
+    pub membership: i64,
 }
 
 impl ChainRevisions {
@@ -27,8 +27,8 @@ impl ChainRevisions {
 pub struct OfficeParts {
     pub(crate) revisions: ChainRevisions,
     /// These two have the head office's ids by name. The venue keeps ids of its own, which its reports go by.
-    pub(crate) shows: BTreeMap<String, ShowId>,
-    pub(crate) scales: BTreeMap<String, u32>,
+    pub shows: BTreeMap<String, ShowId>,
+    pub scales: BTreeMap<String, u32>,
     /// Without it only the names of those scales are the head office's.
     pub(crate) has_prices: bool,
     pub(crate) refunds: BTreeSet<String>,

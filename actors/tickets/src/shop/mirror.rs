@@ -2,25 +2,15 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
 
-use runtime::clock::Clock;
 use serde::{Deserialize, Serialize};
-use tokio::sync::Mutex;
 
-use super::refusal::ShopRefusal;
-use super::{ShopError, TicketShop, rows};
 use crate::ids::SessionId;
 use crate::plan::{HallId, SeatingPlan};
 use crate::programme::Programme;
 use crate::seats::{SeatMap, SeatState};
 use crate::venue::receipts::ReceiptBacklog;
 use crate::wire::SeatAllotment;
-
-/// A process looks this often for what the others have stored.
-const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
-/// A venue that has not reported for this long is taken to be away.
-const SILENCE_MS_MAX: i64 = 12_000;
 
 /// A large plan travels in several of these.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -48,7 +38,7 @@ pub enum MirrorPart {
 
 impl MirrorPart {
     /// A part replaces the stored one of the same name.
-    pub(super) fn name(&self) -> String {
+    pub fn name(&self) -> String {
         match self {
             MirrorPart::Programme(_) => "programme".to_owned(),
             MirrorPart::Plan(part) => format!("plan/{}/{:07}", part.hall, part.first_seat),
@@ -56,7 +46,7 @@ impl MirrorPart {
         }
     }
 
-    pub(super) fn is_outdated(&self, programme: &Programme) -> bool {
+    pub fn is_outdated(&self, programme: &Programme) -> bool {
         match self {
             MirrorPart::Programme(_) => false,
             MirrorPart::Plan(part) => programme.halls.get(&part.hall).is_none_or(|hall| hall.version != part.version),
@@ -75,13 +65,13 @@ struct MirroredPlan {
 #[derive(Clone, Debug, Default)]
 pub struct VenueMirror {
     pub programme: Arc<Programme>,
-    pub(crate) is_reachable: bool,
-    pub(crate) backlog: ReceiptBacklog,
+    pub is_reachable: bool,
+    pub backlog: ReceiptBacklog,
     plans: BTreeMap<HallId, MirroredPlan>,
     seats: BTreeMap<SessionId, Arc<SessionSeats>>,
     /// These allotted seats are in no purchase.
-    allotted: SeatAllotment,
-    version: i64,
+    pub allotted: SeatAllotment,
+    pub version: i64,
 }
 
 impl VenueMirror {
@@ -109,14 +99,14 @@ impl VenueMirror {
     }
 
     /// Returns `None` until all of the present plan has arrived.
-    pub(crate) fn plan(&self, session: SessionId) -> Option<&Arc<SeatingPlan>> {
+    pub fn plan(&self, session: SessionId) -> Option<&Arc<SeatingPlan>> {
         let hall = self.programme.sessions.get(&session)?.hall;
         let MirroredPlan { version, seat_count, plan } = self.plans.get(&hall)?;
         (self.programme.halls.get(&hall)?.version == *version && plan.seats.len() == *seat_count).then_some(plan)
     }
 
     /// The seats that the shop can sell now are free in it. Without the venue those are only the allotted ones.
-    pub(crate) fn map(&self, session: SessionId) -> Option<SeatMap> {
+    pub fn map(&self, session: SessionId) -> Option<SeatMap> {
         let seat_count = self.plan(session)?.seats.len();
         let mut map = self.seats.get(&session).filter(|seats| seats.map.0.len() == seat_count)?.map.clone();
         if !self.is_reachable {
@@ -128,56 +118,7 @@ impl VenueMirror {
         Some(map)
     }
 
-    pub(super) fn has_allotted(&self, session: SessionId) -> bool {
+    pub fn has_allotted(&self, session: SessionId) -> bool {
         self.allotted.get(&session).is_some_and(|seats| !seats.is_empty())
-    }
-}
-
-#[derive(Default)]
-struct CachedMirror {
-    mirror: Arc<VenueMirror>,
-    read_at: Option<Instant>,
-}
-
-/// It has an entry only for stores that have a shop.
-#[derive(Clone, Default)]
-pub(super) struct MirrorCache(Arc<Mutex<BTreeMap<String, Arc<Mutex<CachedMirror>>>>>);
-
-impl MirrorCache {
-    async fn of(&self, store: &str) -> Option<Arc<Mutex<CachedMirror>>> {
-        self.0.lock().await.get(store).cloned()
-    }
-
-    pub(super) async fn expire(&self, store: &str) {
-        if let Some(cached) = self.of(store).await {
-            cached.lock().await.read_at = None;
-        }
-    }
-}
-
-impl TicketShop {
-    /// It refuses with [`ShopRefusal::Closed`] until the venue has reported to its shop for the first time.
-    pub(crate) async fn mirror(&self, store: &str) -> Result<Arc<VenueMirror>, ShopError> {
-        let entry = self.mirrors.of(store).await.unwrap_or_default();
-        let mut cached = entry.lock().await;
-        if cached.read_at.is_some_and(|at| at.elapsed() < REFRESH_INTERVAL) {
-            return Ok(cached.mirror.clone());
-        }
-
-        let state = rows::state(&self.database.reader, store).await?.ok_or(ShopRefusal::Closed)?;
-        let mut mirror = VenueMirror::clone(&cached.mirror);
-        if state.mirror_version != mirror.version {
-            for part in rows::mirror_parts(&self.database.reader, store, mirror.version).await? {
-                mirror.take(part);
-            }
-        }
-        mirror.version = state.mirror_version;
-        mirror.is_reachable = Clock::system().now_ms() - state.seen_ms < SILENCE_MS_MAX && !state.is_restoring();
-        mirror.allotted = state.free_allotment();
-        mirror.backlog = state.backlog;
-
-        *cached = CachedMirror { mirror: Arc::new(mirror), read_at: Some(Instant::now()) };
-        self.mirrors.0.lock().await.insert(store.to_owned(), entry.clone());
-        Ok(cached.mirror.clone())
     }
 }

@@ -40,7 +40,7 @@ pub struct SeatWish {
 }
 
 impl SeatWish {
-    pub(crate) fn count(&self) -> usize {
+    pub fn count(&self) -> usize {
         let best_count = self.tariffs.iter().map(|(_, count)| *count).fold(0, usize::saturating_add);
         if self.seats.is_empty() { best_count } else { self.seats.len() }
     }
@@ -114,7 +114,7 @@ impl TicketValidity {
         matches!(self, TicketValidity::RefundedOnline | TicketValidity::ReturnedAtVenue)
     }
 
-    pub(crate) fn is_owed(self) -> bool {
+    pub fn is_owed(self) -> bool {
         matches!(self, TicketValidity::SessionCancelled | TicketValidity::SeatLost)
     }
 }
@@ -178,7 +178,7 @@ pub struct RefundWish {
 }
 
 impl RefundWish {
-    pub(crate) fn is_by_shop(&self) -> bool {
+    pub fn is_by_shop(&self) -> bool {
         self.basis == RefundBasis::Full && self.by.is_empty()
     }
 }
@@ -221,7 +221,7 @@ pub struct PurchaseRefund {
 
 impl PurchaseRefund {
     /// A payment that brought no tickets had no receipt, and so has no return.
-    pub(crate) fn return_receipt(&self) -> Option<ReceiptId> {
+    pub fn return_receipt(&self) -> Option<ReceiptId> {
         (self.status == RefundStatus::Paid && !self.lines.is_empty()).then_some(self.receipt)
     }
 
@@ -283,11 +283,11 @@ pub struct PurchaseProgress {
     /// The provider is not asked before this.
     pub(super) provider_ms: i64,
     pub(super) provider_failures: u32,
-    pub(super) refund_notices: u32,
+    pub refund_notices: u32,
     pub(super) refund_notices_read: u32,
     pub(super) holds_promotions: bool,
-    pub(super) letters: Vec<PurchaseLetter>,
-    pub(super) letters_sent: u32,
+    pub letters: Vec<PurchaseLetter>,
+    pub letters_sent: u32,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -318,16 +318,16 @@ pub struct Purchase {
 }
 
 impl Purchase {
-    pub(crate) fn sold_tickets(&self) -> Vec<Ticket> {
+    pub fn sold_tickets(&self) -> Vec<Ticket> {
         self.tickets.iter().map(|bought| bought.ticket.clone()).collect()
     }
 
     /// Returns the local time at which its session ends.
-    pub(crate) fn ends(&self) -> Option<NaiveDateTime> {
+    pub fn ends(&self) -> Option<NaiveDateTime> {
         self.tickets.first().map(|bought| bought.current().grant.until)
     }
 
-    pub(crate) fn has_tickets_to_send(&self) -> bool {
+    pub fn has_tickets_to_send(&self) -> bool {
         self.tickets.iter().any(|bought| bought.code().is_some())
     }
 
@@ -336,7 +336,7 @@ impl Purchase {
     }
 
     /// Returns whether the last refund came to nothing, and a till has not paid for its tickets since.
-    pub(crate) fn has_unmet_refund(&self) -> bool {
+    pub fn has_unmet_refund(&self) -> bool {
         let Some(PurchaseRefund { wish, status: RefundStatus::Failed | RefundStatus::Refused(_), .. }) =
             self.refunds.last()
         else {
@@ -351,7 +351,7 @@ impl Purchase {
     }
 
     /// Of two copies, the one with the higher rank is the later.
-    pub(crate) fn rank(&self) -> impl Ord + use<> {
+    pub fn rank(&self) -> impl Ord + use<> {
         (self.status == PurchaseStatus::Issued, self.progress.revision)
     }
 

@@ -29,7 +29,7 @@ use crate::ticket_error::{TicketError, ensure};
 use crate::venue::receipts::ReceiptBacklog;
 use crate::venue::seating::{SeatChoice, SeatOpening};
 use crate::wire::SeatAllotment;
-pub(super) use payments::stray_id;
+pub use payments::stray_id;
 pub use reports::ReportOutcome;
 
 /// Staff cannot have an order's tickets sent again after this many mails.
@@ -54,15 +54,15 @@ pub struct ShopState {
     busy: BTreeMap<SeatRef, BusySeat>,
     wants_copies: Option<CopyCursor>,
     /// After a restore, the provider is asked for the payments since then.
-    pub(super) audit_from_ms: Option<i64>,
+    pub audit_from_ms: Option<i64>,
     /// These three are from the venue's last report that had news.
     generation: u64,
     run: u64,
     sequence: u64,
     /// The venue reported at this time of the machine's clock, or up to a few seconds later.
-    pub(super) seen_ms: i64,
-    pub(super) mirror_version: i64,
-    pub(super) backlog: ReceiptBacklog,
+    pub seen_ms: i64,
+    pub mirror_version: i64,
+    pub backlog: ReceiptBacklog,
 }
 
 pub enum PurchaseEvent {
@@ -217,7 +217,7 @@ impl ShopState {
     }
 
     /// Returns the allotted seats that are in no purchase.
-    pub(super) fn free_allotment(&self) -> SeatAllotment {
+    pub fn free_allotment(&self) -> SeatAllotment {
         let mut seats = self.allotment.seats.clone();
         for (session, seat) in self.busy.keys() {
             seats.entry(*session).or_default().remove(seat);

@@ -21,7 +21,7 @@ use crate::ticket_error::TicketError;
 use crate::venue::receipts::ReceiptBacklog;
 use crate::wire::SeatAllotment;
 
-pub(crate) enum SyncShopRpc {}
+pub enum SyncShopRpc {}
 
 impl LinkRequest for SyncShopRpc {
     const ID: u32 = 42;
@@ -59,7 +59,7 @@ pub(crate) struct VenueAnswer {
 
 /// A shop that was restored reads the venue's copies in the order of their ids.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct CopyCursor {
+pub struct CopyCursor {
     pub(crate) after: Option<Uuid>,
 }
 
@@ -81,13 +81,13 @@ pub struct VenueShopReport {
     pub(crate) void_holds: Vec<Uuid>,
     /// An empty list means that the shop has got all copies.
     pub(crate) copies: Option<Vec<Purchase>>,
-    pub(crate) allotment: Option<ShopAllotment>,
+    pub allotment: Option<ShopAllotment>,
     pub mirror: Vec<MirrorPart>,
     pub(crate) backlog: ReceiptBacklog,
 }
 
 impl VenueShopReport {
-    pub(super) fn purchase_ids(&self) -> Vec<Uuid> {
+    pub fn purchase_ids(&self) -> Vec<Uuid> {
         let answered = self.answers.iter().map(|answer| answer.purchase);
         let copied = self.copies.iter().flatten().map(|copy| copy.id);
         answered
@@ -101,22 +101,22 @@ impl VenueShopReport {
 #[serde(default)]
 pub struct ShopRequests {
     /// It repeats that of the report.
-    pub(crate) generation: u64,
-    pub(crate) epoch: u64,
+    pub generation: u64,
+    pub epoch: u64,
     /// While it is set, nothing below counts.
-    pub(crate) wants_copies: Option<CopyCursor>,
-    pub(crate) key: TicketPublicKey,
+    pub wants_copies: Option<CopyCursor>,
+    pub key: TicketPublicKey,
     /// This till makes the receipts.
-    pub(crate) till: Option<TillId>,
+    pub till: Option<TillId>,
     /// The shop has stored this version of its allotment, and has the `busy` seats of it in purchases.
-    pub(crate) allotment: u64,
-    pub(crate) busy: BTreeSet<SeatRef>,
-    pub(crate) released: Vec<Uuid>,
-    pub(crate) purchases: Vec<Purchase>,
+    pub allotment: u64,
+    pub busy: BTreeSet<SeatRef>,
+    pub released: Vec<Uuid>,
+    pub purchases: Vec<Purchase>,
     /// More sales wait than fit this answer.
-    pub(crate) has_more: bool,
+    pub has_more: bool,
 }
 
 impl ShopRequests {
-    pub(super) const PURCHASES_MAX: usize = 100;
+    pub const PURCHASES_MAX: usize = 100;
 }

@@ -14,25 +14,25 @@ use crate::ticket::{SeatPricing, Ticket, check_bundles};
 use crate::ticket_error::{TicketError, ensure};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum SeatOpening {
+pub enum SeatOpening {
     Open,
     /// It is given only to somebody who asks for this very seat.
     OnRequest,
     Taken,
 }
 
-pub(crate) struct SeatChoice<'a> {
-    pub(crate) programme: &'a Programme,
-    pub(crate) plan: &'a SeatingPlan,
-    pub(crate) opening: &'a dyn Fn(SeatNo) -> SeatOpening,
+pub struct SeatChoice<'a> {
+    pub programme: &'a Programme,
+    pub plan: &'a SeatingPlan,
+    pub opening: &'a dyn Fn(SeatNo) -> SeatOpening,
     /// Some tariffs are only for the box office.
-    pub(crate) is_at_till: bool,
-    pub(crate) now: VenueTime,
+    pub is_at_till: bool,
+    pub now: VenueTime,
 }
 
 impl VenueSetup {
     /// `count` is what one visitor would hold without having paid.
-    pub(crate) fn check_visitor_seats(&self, count: usize) -> Result<(), TicketError> {
+    pub fn check_visitor_seats(&self, count: usize) -> Result<(), TicketError> {
         let limit = self.visitor_seats;
         ensure(limit == 0 || count <= limit as usize, TicketError::VisitorLimit(limit))
     }
@@ -40,7 +40,7 @@ impl VenueSetup {
 
 impl SeatChoice<'_> {
     /// The caller has limited the wish's count. The tickets are in the order of its seats or tariffs.
-    pub(crate) fn tickets(&self, wish: &SeatWish, party: Uuid) -> Result<Vec<Ticket>, TicketError> {
+    pub fn tickets(&self, wish: &SeatWish, party: Uuid) -> Result<Vec<Ticket>, TicketError> {
         let SeatChoice { programme, plan, now, .. } = *self;
         let scale = &programme.on_sale(wish.session, now)?.scale;
         let seats = if wish.seats.is_empty() { self.best_seats(wish, scale)? } else { wish.seats.clone() };

@@ -30,7 +30,7 @@ struct TicketSaleSide {
 }
 
 struct TariffCounter {
-    name: String,
+    pub name: String,
     note: String,
     buttons: [TouchButton; 3],
     sum: String,

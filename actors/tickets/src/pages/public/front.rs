@@ -13,29 +13,29 @@ use web::texts::{Language, Localizer};
 use super::html;
 use crate::VenueTime;
 use crate::programme::{Programme, Session};
-use crate::shop::letters::place_in_words;
 use crate::ticket::Ticket;
+use crate::wording::place_in_words;
 use crate::wording::weekday;
 
-pub(in crate::pages) struct VenueFront {
-    pub(in crate::pages) l10n: Localizer,
-    pub(in crate::pages) name: String,
-    pub(in crate::pages) address: String,
-    pub(in crate::pages) currency: Option<&'static Currency>,
+pub struct VenueFront {
+    pub l10n: Localizer,
+    pub name: String,
+    pub address: String,
+    pub currency: Option<&'static Currency>,
     /// The path of the programme, below which the sessions lie.
-    pub(in crate::pages) home: String,
+    pub home: String,
     /// Without it, seats are only reserved.
-    pub(in crate::pages) shop: Option<ShopFrame>,
+    pub shop: Option<ShopFrame>,
 }
 
 #[derive(Default)]
-pub(in crate::pages) struct ShopFrame {
+pub struct ShopFrame {
     /// The path below which the style sheets and scripts lie.
-    pub(in crate::pages) assets: &'static str,
-    pub(in crate::pages) contact: String,
-    pub(in crate::pages) terms_url: String,
+    pub assets: &'static str,
+    pub contact: String,
+    pub terms_url: String,
     /// The path of the order that this browser placed last.
-    pub(in crate::pages) latest_order: Option<String>,
+    pub latest_order: Option<String>,
 }
 
 #[derive(Template)]
@@ -49,13 +49,13 @@ struct PublicTemplate<'a> {
 
 impl VenueFront {
     /// Each part is HTML.
-    pub(in crate::pages) fn render(&self, title: &str, refusal: Option<&HttpError>, parts: &[String]) -> HttpResult {
+    pub fn render(&self, title: &str, refusal: Option<&HttpError>, parts: &[String]) -> HttpResult {
         let page = html(&PublicTemplate { front: self, title, refusal, parts })?;
         let mut answer = HttpResponse::build(refusal.map_or(StatusCode::OK, HttpError::status));
         Ok(answer.insert_header(ContentType::html()).insert_header((header::CACHE_CONTROL, "no-store")).body(page))
     }
 
-    pub(in crate::pages) fn assets(&self) -> &str {
+    pub fn assets(&self) -> &str {
         self.shop.as_ref().map_or("/tickets", |shop| shop.assets)
     }
 
@@ -64,15 +64,15 @@ impl VenueFront {
         session.is_on_sale(now) && (self.shop.is_some() || now.naive_local() < programme.setup.released(session.starts))
     }
 
-    pub(in crate::pages) fn amount(&self, amount: &Money) -> String {
+    pub fn amount(&self, amount: &Money) -> String {
         self.l10n.amount((*amount).into(), self.currency)
     }
 
-    pub(in crate::pages) fn when(&self, at: &NaiveDateTime) -> String {
+    pub fn when(&self, at: &NaiveDateTime) -> String {
         format!("{} {}", weekday(&self.l10n, at.date()), self.l10n.moment(*at))
     }
 
-    pub(in crate::pages) fn place(&self, ticket: &Ticket) -> String {
+    pub fn place(&self, ticket: &Ticket) -> String {
         place_in_words(&self.l10n, ticket)
     }
 

@@ -10,8 +10,8 @@ use crate::VenueTime;
 use crate::ids::ShowId;
 use crate::programme::{Programme, Session, SessionId, listing_day};
 use crate::setup::Show;
-use crate::shop::posters::ShowPoster;
-use crate::shop::waiting::line::takes_waiting_guests;
+use crate::shop::ShowPoster;
+use crate::shop::takes_waiting_guests;
 use crate::wording::weekday;
 
 const DAYS_SHOWN: usize = 4;
@@ -20,16 +20,16 @@ const FEW_PLACES: usize = 10;
 /// The style sheet has this many colours for the tiles of shows.
 const TILE_COLOURS: u64 = 6;
 
-pub(in crate::pages) struct ProgrammeDay {
-    pub(in crate::pages) day: NaiveDate,
+pub struct ProgrammeDay {
+    pub day: NaiveDate,
     /// The day's sessions that are on sale, each with the number of places that a customer can have.
-    pub(in crate::pages) free: BTreeMap<SessionId, usize>,
-    pub(in crate::pages) shortage: SeatShortage,
+    pub free: BTreeMap<SessionId, usize>,
+    pub shortage: SeatShortage,
 }
 
 /// What it means that a session has no free place.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(in crate::pages) enum SeatShortage {
+pub enum SeatShortage {
     SoldOut,
     WaitingList,
     /// The venue may have places that the shop cannot sell now.
@@ -37,20 +37,20 @@ pub(in crate::pages) enum SeatShortage {
 }
 
 impl SeatShortage {
-    pub(in crate::pages) fn lets_wait(self, session: &Session, now: VenueTime) -> bool {
+    pub fn lets_wait(self, session: &Session, now: VenueTime) -> bool {
         self == SeatShortage::WaitingList && takes_waiting_guests(session, now)
     }
 }
 
 #[derive(Template)]
 #[template(path = "book/listing.html")]
-pub(in crate::pages) struct ListingTemplate<'a> {
-    pub(in crate::pages) front: &'a VenueFront,
-    pub(in crate::pages) posters: &'a BTreeMap<ShowId, ShowPoster>,
-    pub(in crate::pages) programme: &'a Programme,
-    pub(in crate::pages) shown: &'a ProgrammeDay,
-    pub(in crate::pages) chosen: Option<SessionId>,
-    pub(in crate::pages) now: VenueTime,
+pub struct ListingTemplate<'a> {
+    pub front: &'a VenueFront,
+    pub posters: &'a BTreeMap<ShowId, ShowPoster>,
+    pub programme: &'a Programme,
+    pub shown: &'a ProgrammeDay,
+    pub chosen: Option<SessionId>,
+    pub now: VenueTime,
 }
 
 struct ListedShow<'a> {
@@ -72,7 +72,7 @@ fn open_days(front: &VenueFront, programme: &Programme, now: VenueTime) -> BTree
 }
 
 /// Returns the first day on which something is offered, or else today.
-pub(in crate::pages) fn first_day(front: &VenueFront, programme: &Programme, now: VenueTime) -> NaiveDate {
+pub fn first_day(front: &VenueFront, programme: &Programme, now: VenueTime) -> NaiveDate {
     open_days(front, programme, now).pop_first().unwrap_or(now.date_naive())
 }
 

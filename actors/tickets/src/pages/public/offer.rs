@@ -13,35 +13,35 @@ use crate::setup::{TicketPrice, VenueSetup};
 use crate::ticket_error::TicketError;
 use crate::venue::bookings::PUBLIC_SEATS_MAX;
 
-pub(in crate::pages) struct SessionOffer {
-    pub(in crate::pages) session: Session,
-    pub(in crate::pages) plan: Arc<SeatingPlan>,
+pub struct SessionOffer {
+    pub session: Session,
+    pub plan: Arc<SeatingPlan>,
     /// Customers see only what they can have, and what they cannot.
-    pub(in crate::pages) map: SeatMap,
+    pub map: SeatMap,
     /// The public prices of each zone, by its index.
     pub(in crate::pages) prices: Vec<Vec<TicketPrice>>,
 }
 
-pub(in crate::pages) struct TicketWish {
+pub struct TicketWish {
     /// If there are none, the best ones in `zone` are wanted.
-    pub(in crate::pages) seats: BTreeSet<SeatNo>,
+    pub seats: BTreeSet<SeatNo>,
     /// Empty for any.
-    pub(in crate::pages) zone: String,
+    pub zone: String,
     /// Tariffs with their counts, none of which is 0.
-    pub(in crate::pages) tariffs: Vec<(String, usize)>,
+    pub tariffs: Vec<(String, usize)>,
 }
 
-pub(in crate::pages) struct QuotedSeat<'a> {
-    pub(in crate::pages) number: SeatNo,
-    pub(in crate::pages) price: &'a TicketPrice,
+pub struct QuotedSeat<'a> {
+    pub number: SeatNo,
+    pub price: &'a TicketPrice,
 }
 
-pub(in crate::pages) struct SeatsQuote<'a> {
-    pub(in crate::pages) seats: Vec<QuotedSeat<'a>>,
+pub struct SeatsQuote<'a> {
+    pub seats: Vec<QuotedSeat<'a>>,
     pub(in crate::pages) is_split: bool,
 }
 
-pub(in crate::pages) enum WishRefusal {
+pub enum WishRefusal {
     CountsDiffer { seats: usize, tickets: usize },
     TariffMisfits(String),
     NoRoom,
@@ -49,7 +49,7 @@ pub(in crate::pages) enum WishRefusal {
 }
 
 impl WishRefusal {
-    pub(in crate::pages) fn message(self, l10n: &Localizer) -> String {
+    pub fn message(self, l10n: &Localizer) -> String {
         match self {
             WishRefusal::CountsDiffer { seats, tickets } => {
                 l10n.tr_with("book-counts-differ", [("seats", seats.into()), ("tickets", tickets.into())])
@@ -84,12 +84,7 @@ fn deal(seats: &mut [DealtSeat], tariff: &str, tried: &mut BTreeSet<usize>) -> b
 }
 
 impl SessionOffer {
-    pub(in crate::pages) fn new(
-        setup: &VenueSetup,
-        session: Session,
-        plan: Arc<SeatingPlan>,
-        map: &SeatMap,
-    ) -> SessionOffer {
+    pub fn new(setup: &VenueSetup, session: Session, plan: Arc<SeatingPlan>, map: &SeatMap) -> SessionOffer {
         let fits_one_order = |price: &&TicketPrice| price.least.is_none_or(|least| least as usize <= PUBLIC_SEATS_MAX);
         let mut prices = vec![Vec::new(); plan.zones.len()];
         for (index, zone) in plan.zones_in_use() {
@@ -106,7 +101,7 @@ impl SessionOffer {
     }
 
     /// Whether chosen seats are still free is decided when they are reserved.
-    pub(in crate::pages) fn quote(&self, wish: &TicketWish) -> Result<SeatsQuote<'_>, WishRefusal> {
+    pub fn quote(&self, wish: &TicketWish) -> Result<SeatsQuote<'_>, WishRefusal> {
         let tickets = wish.tariffs.iter().map(|(_, count)| *count).fold(0, usize::saturating_add);
         if !(1..=PUBLIC_SEATS_MAX).contains(&tickets.max(wish.seats.len())) {
             return Err(WishRefusal::Rule(TicketError::SeatCount(PUBLIC_SEATS_MAX as u32)));

@@ -16,8 +16,8 @@ use crate::plan::{PriceZone, Seat, SeatNo, SeatingPlan};
 use crate::programme::{Programme, SessionId};
 use crate::seats::SeatState;
 use crate::setup::TicketPrice;
+use crate::shop::ShowPoster;
 use crate::shop::billing::PurchaseBill;
-use crate::shop::posters::ShowPoster;
 use crate::terms::TicketTerms;
 use crate::venue::bookings::{Booking, PUBLIC_SEATS_MAX};
 use crate::wording::read_numbers;
@@ -27,21 +27,21 @@ const COUNT_PREFIX: &str = "count.";
 
 /// The inputs of [`SeatOrderTemplate`]. It also has a count for each tariff.
 #[derive(Deserialize)]
-pub(in crate::pages) struct SeatOrderForm {
+pub struct SeatOrderForm {
     #[serde(rename = "do")]
-    pub(in crate::pages) action: SeatOrderAction,
+    pub action: SeatOrderAction,
     /// A form that is sent twice is recognised by this.
     #[serde(deserialize_with = "parsed")]
-    pub(in crate::pages) id: Option<Uuid>,
+    pub id: Option<Uuid>,
     pub(in crate::pages) seats: String,
     /// The page has chosen the seats, so others will do if those are gone.
-    pub(in crate::pages) suggested: bool,
+    pub suggested: bool,
     pub(in crate::pages) zone: String,
-    pub(in crate::pages) name: String,
-    pub(in crate::pages) email: String,
-    pub(in crate::pages) promo: String,
+    pub name: String,
+    pub email: String,
+    pub promo: String,
     /// This is the total that the button showed, if any.
-    pub(in crate::pages) shown: String,
+    pub shown: String,
     /// The form of earlier releases has one count and one tariff for all seats.
     #[serde(deserialize_with = "parsed")]
     pub(in crate::pages) count: Option<usize>,
@@ -50,13 +50,13 @@ pub(in crate::pages) struct SeatOrderForm {
 
 #[derive(Clone, Copy, PartialEq, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(in crate::pages) enum SeatOrderAction {
+pub enum SeatOrderAction {
     Quote,
     #[serde(other)]
     Order,
 }
 
-pub(in crate::pages) fn read_wish(sent: &Lenient<SeatOrderForm>) -> TicketWish {
+pub fn read_wish(sent: &Lenient<SeatOrderForm>) -> TicketWish {
     let counted = sent.pairs.iter().filter_map(|(input, count)| {
         let count = count.trim().parse().ok().filter(|count| *count > 0)?;
         Some((input.strip_prefix(COUNT_PREFIX)?.to_owned(), count))
@@ -67,37 +67,37 @@ pub(in crate::pages) fn read_wish(sent: &Lenient<SeatOrderForm>) -> TicketWish {
 /// The seats and the tickets of one session.
 #[derive(Template)]
 #[template(path = "book/order.html")]
-pub(in crate::pages) struct SeatOrderTemplate<'a> {
-    pub(in crate::pages) front: &'a VenueFront,
-    pub(in crate::pages) programme: &'a Programme,
-    pub(in crate::pages) offer: &'a SessionOffer,
-    pub(in crate::pages) id: SessionId,
+pub struct SeatOrderTemplate<'a> {
+    pub front: &'a VenueFront,
+    pub programme: &'a Programme,
+    pub offer: &'a SessionOffer,
+    pub id: SessionId,
     /// Without it, the form makes a reservation.
-    pub(in crate::pages) sale: Option<OnlineSaleView<'a>>,
+    pub sale: Option<OnlineSaleView<'a>>,
     /// What a refused form had.
-    pub(in crate::pages) sent: &'a Lenient<SeatOrderForm>,
-    pub(in crate::pages) now: VenueTime,
+    pub sent: &'a Lenient<SeatOrderForm>,
+    pub now: VenueTime,
 }
 
-pub(in crate::pages) struct OnlineSaleView<'a> {
-    pub(in crate::pages) poster: Option<&'a ShowPoster>,
+pub struct OnlineSaleView<'a> {
+    pub poster: Option<&'a ShowPoster>,
     /// It is empty unless a browser without scripts has asked for the total.
-    pub(in crate::pages) quote: SeatsQuoteView,
-    pub(in crate::pages) offers_waiting: bool,
+    pub quote: SeatsQuoteView,
+    pub offers_waiting: bool,
 }
 
-pub(in crate::pages) struct OfferedZone<'a> {
-    pub(in crate::pages) zone: &'a PriceZone,
+pub struct OfferedZone<'a> {
+    pub zone: &'a PriceZone,
     usual_price: Money,
-    pub(in crate::pages) is_chosen: bool,
+    pub is_chosen: bool,
 }
 
-pub(in crate::pages) struct TariffCounter<'a> {
-    pub(in crate::pages) name: &'a str,
-    pub(in crate::pages) input: String,
-    pub(in crate::pages) count: usize,
-    pub(in crate::pages) max: usize,
-    pub(in crate::pages) details: String,
+pub struct TariffCounter<'a> {
+    pub name: &'a str,
+    pub input: String,
+    pub count: usize,
+    pub max: usize,
+    pub details: String,
     /// The indexes of the zones that have this tariff, with commas between them.
     zones: String,
 }
@@ -147,7 +147,7 @@ impl SeatOrderTemplate<'_> {
         self.front.l10n.tr_with("book-help", [("time", self.front.when(&until).into())])
     }
 
-    pub(in crate::pages) fn zones(&self) -> Vec<OfferedZone<'_>> {
+    pub fn zones(&self) -> Vec<OfferedZone<'_>> {
         let zones = self.offer.plan.zones.iter().zip(&self.offer.prices);
         let offered = zones.filter_map(|(zone, prices)| {
             Some(OfferedZone { zone, usual_price: prices.first()?.price, is_chosen: self.sent.zone == zone.name })
@@ -155,7 +155,7 @@ impl SeatOrderTemplate<'_> {
         offered.collect()
     }
 
-    pub(in crate::pages) fn counters(&self) -> Vec<TariffCounter<'_>> {
+    pub fn counters(&self) -> Vec<TariffCounter<'_>> {
         let mut counters: Vec<TariffCounter> = Vec::new();
         for price in self.offer.prices.iter().flatten() {
             if counters.iter().any(|counter| counter.name == price.tariff) {
@@ -192,7 +192,7 @@ impl SeatOrderTemplate<'_> {
 
 /// What `book.js` shows while the customer chooses.
 #[derive(Default, Serialize)]
-pub(in crate::pages) struct SeatsQuoteView {
+pub struct SeatsQuoteView {
     seats: Vec<SeatNo>,
     summary: String,
     note: String,
@@ -204,13 +204,13 @@ pub(in crate::pages) struct SeatsQuoteView {
 }
 
 #[derive(Serialize)]
-pub(in crate::pages) struct QuotedLine {
-    pub(in crate::pages) text: String,
-    pub(in crate::pages) amount: String,
+pub struct QuotedLine {
+    pub text: String,
+    pub amount: String,
 }
 
 /// Lists what lies between the prices of the tickets and the total.
-pub(in crate::pages) fn bill_lines(front: &VenueFront, bill: &PurchaseBill) -> Vec<QuotedLine> {
+pub fn bill_lines(front: &VenueFront, bill: &PurchaseBill) -> Vec<QuotedLine> {
     let mut lines = Vec::new();
     if bill.discount() != Money::ZERO {
         let text = front.l10n.tr_with("buy-discount", [("name", bill.promotion_names().join(", ").into())]);
@@ -223,7 +223,7 @@ pub(in crate::pages) fn bill_lines(front: &VenueFront, bill: &PurchaseBill) -> V
 }
 
 impl SeatsQuoteView {
-    pub(in crate::pages) fn new(front: &VenueFront, plan: &SeatingPlan, quote: &SeatsQuote) -> SeatsQuoteView {
+    pub fn new(front: &VenueFront, plan: &SeatingPlan, quote: &SeatsQuote) -> SeatsQuoteView {
         let seats: Vec<&Seat> = quote.seats.iter().filter_map(|seat| plan.seat(seat.number)).collect();
         let rows = seats.chunk_by(|a, b| a.section == b.section && a.row == b.row).map(|row| {
             if row[0].is_standing() {
@@ -250,12 +250,12 @@ impl SeatsQuoteView {
         }
     }
 
-    pub(in crate::pages) fn with_bill(mut self, front: &VenueFront, bill: &PurchaseBill) -> SeatsQuoteView {
+    pub fn with_bill(mut self, front: &VenueFront, bill: &PurchaseBill) -> SeatsQuoteView {
         self.lines.extend(bill_lines(front, bill));
         SeatsQuoteView { total: front.amount(&bill.total()), ..self }
     }
 
-    pub(in crate::pages) fn without_total(self, refusal: String) -> SeatsQuoteView {
+    pub fn without_total(self, refusal: String) -> SeatsQuoteView {
         SeatsQuoteView { total: String::new(), refusal, ..self }
     }
 }

@@ -29,7 +29,7 @@ const FAILURES_UNTOLD: u32 = 5;
 const FAILURES_MAX: u32 = 4_000;
 
 /// A payment that fits no purchase is kept under this id.
-pub(in crate::shop) fn stray_id(payment: &OnlinePayment) -> Uuid {
+pub fn stray_id(payment: &OnlinePayment) -> Uuid {
     Uuid::new_v5(&payment.purchase, payment.id.as_bytes())
 }
 
@@ -161,16 +161,16 @@ impl Purchase {
         self.progress.refund_notices > self.progress.refund_notices_read
     }
 
-    pub(in crate::shop) fn needs_provider(&self) -> bool {
+    pub fn needs_provider(&self) -> bool {
         self.checkout_phase != CheckoutPhase::Closed || self.granted_refund().is_some() || self.has_refund_news()
     }
 
-    pub(in crate::shop) fn must_release_promotions(&self) -> bool {
+    pub fn must_release_promotions(&self) -> bool {
         self.progress.holds_promotions && matches!(self.status, PurchaseStatus::Ended(_))
     }
 
     /// Returns when the shop must next act on it by itself, apart from mail.
-    pub(in crate::shop) fn due_ms(&self) -> Option<i64> {
+    pub fn due_ms(&self) -> Option<i64> {
         let expiry = self.is_open().then_some(self.expires_ms);
         let is_urgent = self.has_refund_news() && self.progress.provider_failures == 0;
         let provider = self.needs_provider().then_some(if is_urgent { 0 } else { self.progress.provider_ms });

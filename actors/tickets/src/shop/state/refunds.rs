@@ -26,7 +26,7 @@ impl Purchase {
         issued.filter(|(_, bought)| is_wanted(bought.standing.validity)).map(|(index, _)| index).collect()
     }
 
-    pub(crate) fn paid_refunds(&self) -> impl Iterator<Item = &PurchaseRefund> {
+    pub fn paid_refunds(&self) -> impl Iterator<Item = &PurchaseRefund> {
         self.refunds.iter().filter(|refund| refund.status == RefundStatus::Paid)
     }
 

@@ -87,7 +87,7 @@ impl ShopLedger {
 
 impl ShopState {
     /// Returns whether taking the report would change nothing, so that a quiet venue costs no commit.
-    pub(in crate::shop) fn is_idle(&self, report: &VenueShopReport) -> bool {
+    pub fn is_idle(&self, report: &VenueShopReport) -> bool {
         let is_same =
             report.generation == self.generation && report.epoch == self.epoch && report.backlog == self.backlog;
         let is_empty = report.purchase_ids().is_empty() && report.mirror.is_empty() && report.allotment.is_none();

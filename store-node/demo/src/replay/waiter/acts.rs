@@ -7,10 +7,10 @@ use domain::vat::VatRate;
 use messages::v1::kitchen::OrderKind;
 use restaurant::command::{MoveTarget, OrderCommand};
 use restaurant::menu::{ChosenModifier, DishChoice};
-use restaurant::online::office::scripted::{OnlineOrderRequest, TableReservationRequest};
 use restaurant::order::{Check, GuestDetails, LinePick, Order, OrderRow};
 use restaurant::order_error::OrderError;
 use restaurant::setup::RestaurantSetup;
+use restaurant_online::office::scripted::{OnlineOrderRequest, TableReservationRequest};
 use serde::Deserialize;
 
 use super::ScriptRestaurants;

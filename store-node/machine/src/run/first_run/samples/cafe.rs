@@ -5,10 +5,10 @@ use business::setup::SampleDishes;
 use domain::money::Money;
 use messages::v1::kitchen::{Outlet, Route, Routing, SetRouting};
 use print::tree::PrintServer;
-use restaurant::chain::MenuBook;
 use restaurant::menu_keeper::PutSetup;
 use restaurant::setup::{ALL_ITEMS, MenuContent, MenuEntry, Modifier, ModifierGroup, Room};
 use restaurant::tree::RestaurantHandle;
+use restaurant_office::MenuBook;
 use web::site::Site;
 use web::texts::{Language, Localizer};
 

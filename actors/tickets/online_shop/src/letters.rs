@@ -1,0 +1,208 @@
+//! The mails to a buyer, and the tickets as a PDF.
+
+use crate::settings::ShopSettings;
+use domain::country::Currency;
+use domain::ids::ReceiptId;
+use domain::money::Money;
+use messages::v1::business::Directory;
+use pdf::{PaperFact, PaperSize, PaperTicket, TicketPaper};
+use program::mail::{MailedFile, OutgoingMail};
+use runtime::clock::MINUTE_MS;
+use tickets::shop::billing::PurchaseBill;
+use tickets::shop::purchase::{Purchase, PurchaseLetter, PurchaseRefund, PurchasedTicket, TicketValidity};
+use tickets::ticket::Ticket;
+use tickets::wording::{place_in_words, weekday};
+use web::qr::QrGrid;
+use web::texts::{Language, Localizer};
+
+/// The venue revokes a ticket before its refund is paid.
+pub(crate) fn admitting_code(purchase: &Purchase, index: usize) -> Option<&str> {
+    let is_revoked = purchase.granted_refund().is_some_and(|refund| refund.wish.tickets.contains(&index));
+    purchase.tickets.get(index)?.code().filter(|_| !is_revoked)
+}
+
+fn joined<S: AsRef<str>>(parts: &[S], between: &str) -> String {
+    Vec::from_iter(parts.iter().map(AsRef::as_ref).filter(|part| !part.is_empty())).join(between)
+}
+
+pub(crate) struct PurchasePapers<'a> {
+    purchase: &'a Purchase,
+    l10n: Localizer,
+    settings: &'a ShopSettings,
+    currency: Option<&'static Currency>,
+    /// This is its name with its address.
+    venue: String,
+    size: PaperSize,
+}
+
+impl<'a> PurchasePapers<'a> {
+    pub(crate) fn new(
+        purchase: &'a Purchase,
+        language: Language,
+        settings: &'a ShopSettings,
+        directory: &Directory,
+    ) -> PurchasePapers<'a> {
+        let address = directory.stores.get(purchase.store.as_str()).map_or("", |store| &store.address);
+        PurchasePapers {
+            purchase,
+            l10n: tickets::localizer(language).for_page(),
+            settings,
+            currency: directory.currency(),
+            venue: joined(&[directory.store_name(&purchase.store), address], ", "),
+            size: PaperSize::of_country(directory.country().map(|country| country.code.as_str())),
+        }
+    }
+
+    fn amount(&self, amount: Money) -> String {
+        self.l10n.amount(amount.into(), self.currency)
+    }
+
+    fn starts(&self, ticket: &Ticket) -> String {
+        format!("{} {}", weekday(&self.l10n, ticket.starts.date()), self.l10n.moment(ticket.starts))
+    }
+
+    fn order_name(&self) -> String {
+        self.l10n.tr_with("buy-order", [("number", self.purchase.number.to_string().into())])
+    }
+
+    fn paper_ticket(&self, index: usize) -> Option<PaperTicket> {
+        let code = QrGrid::of_signed(admitting_code(self.purchase, index)?)?;
+        let bought = &self.purchase.tickets[index];
+        let issue = bought.issue.as_ref()?;
+        let ticket = bought.current();
+        let fact = |label, value: &str| PaperFact { label: self.l10n.tr(label), value: value.to_owned() };
+        let mut facts = vec![
+            fact("buy-paper-starts", &self.starts(ticket)),
+            fact("buy-paper-hall", &joined(&[&ticket.hall, &ticket.section], ", ")),
+            fact("ticket-row", &ticket.row),
+            fact("ticket-seat", &ticket.seat),
+            fact("ticket-gate", &ticket.gate),
+            fact("buy-paper-price", &format!("{}, {}", ticket.tariff, self.amount(issue.paid))),
+            fact("ticket", &issue.full_number()),
+        ];
+        facts.retain(|fact| !fact.value.is_empty());
+        Some(PaperTicket { heading: joined(&[&ticket.title, &ticket.age_label()], " · "), facts, code: code.rows })
+    }
+
+    /// It has the tickets that admit now. It lacks the order's address, since single pages are handed on.
+    pub(crate) fn pdf(&self) -> Option<MailedFile> {
+        let tickets = Vec::from_iter((0..self.purchase.tickets.len()).filter_map(|index| self.paper_ticket(index)));
+        if tickets.is_empty() {
+            return None;
+        }
+        let note = joined(&[&self.order_name(), &self.l10n.tr("buy-paper-note"), &self.settings.contact], "\n");
+        let paper = TicketPaper { title: self.venue.clone(), tickets, note, size: self.size };
+        let bytes = paper.to_pdf().inspect_err(|error| tracing::error!(%error, "tickets not laid out")).ok()?;
+        Some(MailedFile::pdf(format!("tickets-{}.pdf", self.purchase.number), bytes))
+    }
+
+    fn ticket_line(&self, bought: &PurchasedTicket) -> String {
+        let ticket = bought.current();
+        let number = bought.issue.as_ref().map(|issue| format!("{} {}", self.l10n.tr("ticket"), issue.full_number()));
+        joined(&[&ticket.tariff, &place_in_words(&self.l10n, ticket), &number.unwrap_or_default()], " · ")
+    }
+
+    fn refund(&self, receipt: ReceiptId) -> Option<&PurchaseRefund> {
+        self.purchase.refunds.iter().find(|refund| refund.receipt == receipt)
+    }
+
+    fn sums(&self, bill: &PurchaseBill) -> Vec<String> {
+        let line = |label, amount| format!("{}: {}", self.l10n.tr(label), self.amount(amount));
+        let tax: Money = (0..self.purchase.tickets.len()).map(|index| bill.line(index).tax).sum();
+        let mut lines = Vec::from_iter(bill.discount().is_positive().then(|| line("column-discount", bill.discount())));
+        lines.push(line("total", bill.total()));
+        lines.extend(tax.is_positive().then(|| line("buy-mail-tax", tax)));
+        lines
+    }
+
+    /// Lists the session, and the tickets that the letter is about.
+    fn details(&self, letter: PurchaseLetter) -> String {
+        let last_wish = self.purchase.refunds.last().map(|refund| &refund.wish);
+        let is_concerned = |(index, bought): &(usize, &PurchasedTicket)| match (letter, bought.standing.validity) {
+            (PurchaseLetter::Cancelled, validity) => {
+                validity.is_owed() || last_wish.is_some_and(|wish| wish.is_by_shop() && wish.tickets.contains(index))
+            }
+            (PurchaseLetter::RefundFailed, _) => last_wish.is_some_and(|wish| wish.tickets.contains(index)),
+            (PurchaseLetter::Refunded(receipt), _) => {
+                self.refund(receipt).is_some_and(|refund| refund.wish.tickets.contains(index))
+            }
+            (_, validity) => validity == TicketValidity::Valid,
+        };
+        let Some(first) = self.purchase.leading_ticket() else { return String::new() };
+        let mut lines = vec![first.title.clone(), format!("{} · {}", self.starts(first), first.hall)];
+        let concerned = self.purchase.tickets.iter().enumerate().filter(is_concerned);
+        lines.extend(concerned.map(|(_, bought)| self.ticket_line(bought)));
+        if letter == PurchaseLetter::Tickets
+            && let Some(bill) = &self.purchase.bill
+        {
+            lines.extend(self.sums(bill));
+        }
+        if let Some(printed) = first.terms.starts.filter(|printed| *printed != first.starts) {
+            lines.push(format!("{}: {}", self.l10n.tr("found-moved-from"), self.l10n.moment(printed)));
+        }
+        if matches!(letter, PurchaseLetter::Tickets | PurchaseLetter::Changed) {
+            lines.extend(self.purchase.refund_terms(&self.l10n));
+        }
+        lines.join("\n")
+    }
+
+    fn subject(&self, letter: PurchaseLetter) -> String {
+        let news = match letter {
+            PurchaseLetter::Offer => self.l10n.tr("buy-subject-offer"),
+            PurchaseLetter::Tickets => self.l10n.tr("buy-subject-tickets"),
+            PurchaseLetter::Changed => self.l10n.tr("buy-subject-changed"),
+            PurchaseLetter::Cancelled => self.l10n.tr("buy-subject-cancelled"),
+            PurchaseLetter::TooLate => self.l10n.tr("buy-subject-too-late"),
+            PurchaseLetter::PaymentFailed => self.l10n.tr("buy-subject-payment-failed"),
+            PurchaseLetter::Refunded(_) | PurchaseLetter::RefundFailed => self.l10n.tr("buy-subject-refunded"),
+        };
+        match self.purchase.leading_ticket() {
+            Some(ticket) => format!("{news}: {}, {}", ticket.title, self.l10n.moment(ticket.starts)),
+            None => format!("{news}: {}", self.order_name()),
+        }
+    }
+
+    fn opening(&self, letter: PurchaseLetter) -> String {
+        match letter {
+            PurchaseLetter::Offer => {
+                let minutes = (self.purchase.expires_ms - self.purchase.placed_ms) / MINUTE_MS;
+                self.l10n.tr_with("buy-mail-offer", [("minutes", minutes.into())])
+            }
+            PurchaseLetter::Tickets => self.l10n.tr("buy-mail-tickets"),
+            PurchaseLetter::Changed => self.l10n.tr("buy-mail-changed"),
+            PurchaseLetter::Cancelled => self.l10n.tr("buy-mail-cancelled"),
+            PurchaseLetter::TooLate => self.l10n.tr("buy-too-late"),
+            PurchaseLetter::PaymentFailed => self.l10n.tr("buy-payment-failed"),
+            PurchaseLetter::RefundFailed => self.l10n.tr("buy-refund-failed"),
+            PurchaseLetter::Refunded(receipt) => {
+                match self.refund(receipt).filter(|refund| refund.amount.is_positive()) {
+                    Some(refund) => {
+                        self.l10n.tr_with("buy-refund-paid", [("amount", self.amount(refund.amount).into())])
+                    }
+                    None => self.l10n.tr("buy-mail-returned"),
+                }
+            }
+        }
+    }
+}
+
+pub(crate) fn compose(
+    purchase: &Purchase,
+    letter: PurchaseLetter,
+    settings: &ShopSettings,
+    directory: &Directory,
+) -> OutgoingMail {
+    let language = purchase.buyer.language;
+    let papers = PurchasePapers::new(purchase, language, settings, directory);
+    let link =
+        format!("{}\n{}\n{}", papers.order_name(), settings.order_url(purchase.id), papers.l10n.tr("buy-mail-link"));
+    let signature = joined(&[&papers.venue, &settings.contact], "\n");
+    let has_tickets = matches!(letter, PurchaseLetter::Tickets | PurchaseLetter::Changed);
+    OutgoingMail {
+        language,
+        to: purchase.buyer.email.clone(),
+        subject: papers.subject(letter),
+        text: joined(&[papers.opening(letter), papers.details(letter), link, signature], "\n\n"),
+        file: if has_tickets { papers.pdf() } else { None },
+    }
+}

@@ -1,0 +1,114 @@
+//! The online shop, which the head office runs for each venue. To the venue it is the machine `tickets::shop::SHOP`, with claims,
+//! allotted seats and a signing key like any till. All its state is in the database, so any process can serve a buyer.
+//!
+//! Invariants:
+//! - I-T16 A payment ends in one set of tickets or in a refund, however often and late the provider tells of it.
+//! - I-T17 Only the shop ends its holds. It issues tickets for seats that it holds, and asks again after any restore.
+//! - I-T18 The provider refunds a ticket only after the venue has revoked it, and only once.
+//!
+//! Must never: see the number of a card.
+
+mod book;
+mod exchange;
+mod letters;
+mod mirror_cache;
+mod pages;
+mod posters;
+mod queue;
+mod restoring;
+mod rows;
+mod selling;
+mod settings;
+mod shop_error;
+mod waiting;
+mod worker;
+
+use std::sync::Arc;
+
+use db::database::Database;
+use program::feature::{NodeContext, Registration};
+use program::mail::Mailer;
+use program::recovery::FeatureRecovery;
+use runtime::clock::Clock;
+use runtime::spec::Strategy;
+use tickets::VenueTime;
+use tickets::shop::billing::ShopPricing;
+use web::page::AppState;
+use web::texts::Texts;
+
+use crate::book::PurchaseBook;
+use crate::mirror_cache::MirrorCache;
+use crate::posters::PosterCache;
+use crate::queue::BuyerQueues;
+use crate::settings::ShopSettingsBook;
+pub(crate) use crate::shop_error::ShopError;
+
+pub const RECOVERY: FeatureRecovery = FeatureRecovery {
+    area: "online-sales",
+    comes_back: &["online-sales"],
+    jumps: &["online-numbers"],
+    loses: &["payment-keys"],
+    own_routes: &["/shop", "/online-sales", "/api/v1/online-sales"],
+};
+
+pub struct TicketShopPorts {
+    pub pricing: Arc<dyn ShopPricing>,
+    /// This process also does the work that no request asks for. Several may.
+    pub is_active: bool,
+}
+
+#[derive(Clone)]
+pub(crate) struct TicketShop {
+    pub(crate) database: Database,
+    pub(crate) clock: Clock,
+    pub(crate) settings: ShopSettingsBook,
+    pub(crate) pricing: Arc<dyn ShopPricing>,
+    pub(crate) mailer: Mailer,
+    pub(crate) queues: BuyerQueues,
+    book: PurchaseBook,
+    mirrors: MirrorCache,
+    poster_cache: PosterCache,
+}
+
+impl AppState for TicketShop {
+    fn texts() -> &'static Texts {
+        &tickets::TEXTS
+    }
+}
+
+impl TicketShop {
+    pub(crate) fn now_at(&self, store: &str) -> VenueTime {
+        self.clock.of_store(store).now()
+    }
+}
+
+/// | path | what it is | while it is down |
+/// | --- | --- | --- |
+/// | `shop/book` | commits this process's changes of purchases | buyers and the provider are told to try again |
+/// | `shop/provider` | ends holds, asks about payments, pays refunds | seats stay held |
+/// | `shop/letters` | mails tickets and news | buyers have their tickets on the page |
+/// | `shop/audit` | looks for payments that a restore has lost | they wait |
+/// | `shop/waiting` | offers free seats to the waiting lists | those seats are on general sale |
+/// | `shop/prune` | deletes old purchases | they stay longer |
+pub fn register(context: &mut NodeContext, ports: TicketShopPorts) -> Registration {
+    context.tree.group("shop", Strategy::OneForOne);
+    let shop = TicketShop {
+        database: context.database.clone(),
+        clock: context.clock.clone(),
+        settings: ShopSettingsBook::new(context),
+        pricing: ports.pricing,
+        mailer: context.mailer.clone(),
+        queues: BuyerQueues::default(),
+        book: PurchaseBook::register(context),
+        mirrors: MirrorCache::default(),
+        poster_cache: PosterCache::default(),
+    };
+    context.requests.route_spawned::<tickets::shop::wire::SyncShopRpc>(shop.clone());
+    restoring::take_part(context, &shop);
+    posters::register(context);
+    if ports.is_active {
+        worker::register(&mut context.tree, &shop);
+    }
+    waiting::register(context, &shop, ports.is_active);
+    Ok(Some(crate::pages::shop_office::pages(shop)))
+}

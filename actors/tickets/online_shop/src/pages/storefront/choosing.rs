@@ -1,0 +1,276 @@
+//! The pages on which a buyer chooses a venue, a session and seats, and learns what they cost. Nothing is held.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, LazyLock};
+
+use actix_web::web::{Data, Path, Query};
+use actix_web::{HttpRequest, HttpResponse};
+use askama::Template;
+use chrono::NaiveDate;
+use domain::ids::ReceiptId;
+use serde::Deserialize;
+use tickets::VenueTime;
+use tickets::ids::{SessionId, ShowId};
+use tickets::pages::public::html;
+use tickets::pages::public::listing::{ListingTemplate, ProgrammeDay, SeatShortage, first_day};
+use tickets::pages::public::offer::{SeatsQuote, SessionOffer, WishRefusal};
+use tickets::pages::public::views::{OnlineSaleView, SeatOrderForm, SeatOrderTemplate, SeatsQuoteView, read_wish};
+use tickets::seats::SeatState;
+use tickets::shop::ShowPoster;
+use tickets::shop::billing::{BillRefusal, BillRequest, PurchaseBill};
+use tickets::shop::mirror::VenueMirror;
+use tickets::shop::purchase::{CheckoutPhase, Purchase, PurchaseStatus};
+use tickets::shop::refusal::ShopRefusal;
+use tickets::ticket::{SeatPricing, Ticket, check_bundles};
+use tickets::ticket_error::TicketError;
+use tickets::venue::bookings::PUBLIC_SEATS_MAX;
+use uuid::Uuid;
+use web::forms::lenient::{Lenient, parsed};
+use web::http_error::{HttpError, HttpResult};
+use web::page_layout::redirect;
+use web::throttle::Throttle;
+
+use super::paths::shop_path;
+use super::visit::{ShopVisit, chain_front};
+use crate::{ShopError, TicketShop};
+
+/// A page asks for the total after every tap, so one mistyped code counts several times.
+const FREE_CODE_GUESSES: u32 = 30;
+
+/// It counts the unknown promo codes of each network address at each site.
+static CODE_GUESSES: LazyLock<Throttle> = LazyLock::new(|| Throttle::allowing(FREE_CODE_GUESSES));
+
+#[derive(Deserialize)]
+pub(super) struct ShopSessionPath {
+    pub(super) store: String,
+    pub(super) session: SessionId,
+}
+
+/// What one buyer can choose from at this moment.
+pub(super) struct ShopWindow {
+    pub(super) visit: ShopVisit,
+    mirror: Arc<VenueMirror>,
+    /// The buyer has come back from this unpaid order, so its seats count as free.
+    pub(super) unpaid: Option<Purchase>,
+    now: VenueTime,
+}
+
+pub(super) fn is_unpaid(purchase: &Purchase) -> bool {
+    let is_waiting = matches!(purchase.status, PurchaseStatus::Requested | PurchaseStatus::Held);
+    is_waiting && purchase.checkout_phase != CheckoutPhase::Processing
+}
+
+impl ShopWindow {
+    pub(super) async fn open(
+        shop: Data<TicketShop>,
+        request: &HttpRequest,
+        segment: &str,
+    ) -> Result<ShopWindow, HttpError> {
+        let visit = ShopVisit::begin(shop, request, segment).await?;
+        let mirror = visit.shop.mirror(&visit.store).await.map_err(|error| visit.refusal(error))?;
+        let unpaid = match visit.latest_order {
+            Some(id) => visit.shop.purchase(id).await.ok().filter(is_unpaid),
+            None => None,
+        };
+        Ok(ShopWindow { now: visit.shop.now_at(&visit.store), visit, mirror, unpaid })
+    }
+
+    pub(super) fn offer(&self, id: SessionId) -> Result<SessionOffer, HttpError> {
+        let programme = &self.mirror.programme;
+        let session = programme.on_sale(id, self.now).map_err(|rule| self.visit.refusal(rule))?;
+        let mirrored = self.mirror.plan(id).zip(self.mirror.map(id));
+        let (plan, mut map) = mirrored.ok_or_else(|| self.visit.refusal(ShopRefusal::VenueAway))?;
+
+        let own = self.unpaid.iter().filter(|unpaid| unpaid.store == self.visit.store && unpaid.wish.session == id);
+        for seat in own.flat_map(|unpaid| &unpaid.tickets).map(|held| held.ticket.grant.seat) {
+            // A seat that the venue holds cannot be given back and taken again without the venue.
+            if map.state(seat).is_some_and(|state| self.mirror.is_reachable || state == SeatState::Allotted) {
+                map.set(seat, SeatState::Free);
+            }
+        }
+        Ok(SessionOffer::new(&programme.setup, session.clone(), plan.clone(), &map))
+    }
+
+    fn shortage(&self) -> SeatShortage {
+        if !self.mirror.is_reachable {
+            SeatShortage::VenueUnreachable
+        } else if self.visit.venue().has_waiting_list && self.visit.shop.mailer.is_set_up() {
+            SeatShortage::WaitingList
+        } else {
+            SeatShortage::SoldOut
+        }
+    }
+
+    pub(super) fn wish_refusal(&self, refusal: WishRefusal) -> HttpError {
+        match refusal {
+            WishRefusal::NoRoom if !self.mirror.is_reachable => self.visit.refusal(ShopRefusal::VenueAway),
+            other => HttpError::against_rules(other.message(&self.visit.front.l10n)),
+        }
+    }
+
+    /// Runs a step that tells whether a promo code exists, unless the visitor has guessed too often.
+    pub(super) async fn trying_code<T>(
+        &self,
+        promo_code: &str,
+        step: impl Future<Output = Result<T, ShopError>>,
+    ) -> Result<T, HttpError> {
+        let guesser = format!("{} {}", self.visit.settings.settings.site_id, self.visit.network_address);
+        if !promo_code.is_empty() {
+            CODE_GUESSES.check(&guesser)?;
+        }
+        let outcome = step.await;
+        if matches!(outcome, Err(ShopError::Bill(BillRefusal::UnknownCode))) {
+            CODE_GUESSES.attempt(&[&guesser])?;
+        }
+        outcome.map_err(|error| self.visit.refusal(error))
+    }
+
+    async fn bill(&self, id: SessionId, quote: &SeatsQuote<'_>, promo_code: &str) -> Result<PurchaseBill, ShopError> {
+        let plan = |id| self.mirror.plan(id).map(Arc::as_ref);
+        let pricing = SeatPricing { programme: &self.mirror.programme, plan: &plan, party: 0, now: self.now };
+        let tickets = quote.seats.iter().map(|seat| pricing.seat((id, seat.number), &seat.price.tariff));
+        let tickets = &tickets.collect::<Result<Vec<Ticket>, TicketError>>()?;
+        check_bundles(tickets)?;
+
+        // A limited code that the unpaid order has taken is still this buyer's.
+        let receipt = self.unpaid.as_ref().map_or(ReceiptId(Uuid::nil()), |unpaid| unpaid.receipt);
+        let request = BillRequest { store: &self.visit.store, receipt, tickets, promo_code, email: "", now: self.now };
+        self.visit.shop.pricing.quote(request).await.map_err(ShopError::Bill)
+    }
+
+    pub(super) async fn quote(
+        &self,
+        id: SessionId,
+        sent: &Lenient<SeatOrderForm>,
+    ) -> Result<SeatsQuoteView, HttpError> {
+        let front = &self.visit.front;
+        let offer = self.offer(id)?;
+        let quote = offer.quote(&read_wish(sent)).map_err(|refusal| self.wish_refusal(refusal))?;
+        let view = SeatsQuoteView::new(front, &offer.plan, &quote);
+        let promo_code = &sent.promo;
+        Ok(match self.trying_code(promo_code, self.bill(id, &quote, promo_code)).await {
+            Ok(bill) => view.with_bill(front, &bill),
+            Err(refusal) => view.without_total(refusal.message(&front.l10n)),
+        })
+    }
+
+    async fn posters(&self) -> Result<BTreeMap<ShowId, ShowPoster>, HttpError> {
+        self.visit.shop.posters(&self.visit.store).await.map_err(|error| self.visit.refusal(error))
+    }
+
+    fn listing(
+        &self,
+        day: NaiveDate,
+        chosen: Option<SessionId>,
+        posters: &BTreeMap<ShowId, ShowPoster>,
+    ) -> Result<String, HttpError> {
+        let programme = &self.mirror.programme;
+        let of_day = programme.sessions.iter().filter(|(_, session)| session.listing_day() == day);
+        let free = of_day.filter_map(|(id, _)| Some((*id, self.offer(*id).ok()?.map.count(SeatState::Free))));
+        let shown = &ProgrammeDay { day, free: free.collect(), shortage: self.shortage() };
+        html(&ListingTemplate { front: &self.visit.front, posters, programme, shown, chosen, now: self.now })
+    }
+
+    async fn render_programme(&self, day: Option<NaiveDate>, refusal: Option<&HttpError>) -> HttpResult {
+        let day = day.unwrap_or_else(|| first_day(&self.visit.front, &self.mirror.programme, self.now));
+        let listing = self.listing(day, None, &self.posters().await?)?;
+        self.visit.render(&self.visit.front.l10n.tr("buy-title"), refusal, &[listing])
+    }
+
+    /// The form shows what was `sent`, with its quote or its refusal.
+    pub(super) async fn render_session(
+        &self,
+        id: SessionId,
+        sent: &Lenient<SeatOrderForm>,
+        outcome: Result<SeatsQuoteView, HttpError>,
+    ) -> HttpResult {
+        let offer = match self.offer(id) {
+            Ok(offer) => offer,
+            Err(refusal) => return self.render_programme(None, Some(&refusal)).await,
+        };
+        let programme = &self.mirror.programme;
+        let posters = self.posters().await?;
+        let refusal = outcome.as_ref().err().cloned();
+        let listing = self.listing(offer.session.listing_day(), Some(id), &posters)?;
+        let free_count = offer.map.count(SeatState::Free);
+        // Half of a rush comes too late, and has no use for the plan.
+        if free_count == 0 && self.mirror.is_reachable {
+            return self.visit.render(&offer.session.show, refusal.as_ref(), &[listing]);
+        }
+
+        let is_nearly_full = free_count < PUBLIC_SEATS_MAX;
+        let sale = OnlineSaleView {
+            poster: programme.setup.show(&offer.session.show).and_then(|show| posters.get(&show.id)),
+            quote: outcome.unwrap_or_default(),
+            offers_waiting: is_nearly_full && self.shortage().lets_wait(&offer.session, self.now),
+        };
+        let front = &self.visit.front;
+        let order = SeatOrderTemplate { front, programme, id, offer: &offer, sent, sale: Some(sale), now: self.now };
+        self.visit.render(&offer.session.show, refusal.as_ref(), &[listing, html(&order)?])
+    }
+}
+
+#[derive(Template)]
+#[template(path = "book/venues.html")]
+struct OpenVenuesTemplate<'a> {
+    venues: &'a [OpenVenue<'a>],
+}
+
+struct OpenVenue<'a> {
+    name: &'a str,
+    address: &'a str,
+    home: String,
+}
+
+pub(super) async fn venues(shop: Data<TicketShop>, request: HttpRequest) -> HttpResult {
+    let front = chain_front(&request);
+    let active = shop.settings.current().await.map_err(HttpError::internal)?;
+    let directory = shop.clock.directory();
+    let mut venues = Vec::new();
+    for (store, _) in active.settings.venues.iter().filter(|(_, venue)| venue.is_open) {
+        let address = directory.stores.get(store.as_str()).map_or("", |store| &store.address);
+        venues.push(OpenVenue { name: directory.store_name(store), address, home: shop_path(store) });
+    }
+    venues.sort_by_key(|venue| venue.name);
+    match venues.as_slice() {
+        [] => Err(HttpError::not_found(front.l10n.tr("buy-no-venues"))),
+        [only] => Ok(redirect(&only.home)),
+        venues => front.render(&front.l10n.tr("buy-title"), None, &[html(&OpenVenuesTemplate { venues })?]),
+    }
+}
+
+#[derive(Deserialize)]
+pub(super) struct ProgrammeQuery {
+    #[serde(deserialize_with = "parsed")]
+    day: Option<NaiveDate>,
+}
+
+pub(super) async fn programme(
+    shop: Data<TicketShop>,
+    request: HttpRequest,
+    store: Path<String>,
+    query: Query<Lenient<ProgrammeQuery>>,
+) -> HttpResult {
+    ShopWindow::open(shop, &request, &store).await?.render_programme(query.day, None).await
+}
+
+pub(super) async fn session(shop: Data<TicketShop>, request: HttpRequest, path: Path<ShopSessionPath>) -> HttpResult {
+    let window = ShopWindow::open(shop, &request, &path.store).await?;
+    window.render_session(path.session, &Lenient::default(), Ok(SeatsQuoteView::default())).await
+}
+
+pub(super) async fn seats(shop: Data<TicketShop>, request: HttpRequest, path: Path<ShopSessionPath>) -> HttpResult {
+    let offer = ShopWindow::open(shop, &request, &path.store).await.and_then(|window| window.offer(path.session));
+    Ok(HttpResponse::Ok().json(offer.map_err(HttpError::as_json)?.map))
+}
+
+/// The query has the inputs of the form.
+pub(super) async fn quote(
+    shop: Data<TicketShop>,
+    request: HttpRequest,
+    path: Path<ShopSessionPath>,
+    sent: Query<Lenient<SeatOrderForm>>,
+) -> HttpResult {
+    let window = ShopWindow::open(shop, &request, &path.store).await.map_err(HttpError::as_json)?;
+    Ok(HttpResponse::Ok().json(window.quote(path.session, &sent).await.map_err(HttpError::as_json)?))
+}

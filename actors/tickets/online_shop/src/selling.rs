@@ -1,0 +1,272 @@
+//! What buyers, staff and the provider ask of the shop.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use devices::checkout::{
+    CheckoutProvider, CheckoutState, HostedCheckout, NewCheckout, OnlinePayment, ProviderError, ProviderNotice,
+};
+use domain::ids::StoreId;
+use domain::money::Money;
+use domain::validation::is_plain;
+use domain::word::word_of;
+use tickets::plan::NAME_CHARS_MAX;
+use tickets::seats::SeatState;
+use tickets::shop::billing::{BillRequest, PurchaseBill};
+use tickets::shop::mirror::VenueMirror;
+use tickets::shop::purchase::{
+    CheckoutPhase, NewPurchase, Purchase, PurchaseEnding, PurchaseRefund, PurchaseStatus, PurchaseTrouble, RefundWish,
+};
+use tickets::shop::refusal::ShopRefusal;
+use tickets::shop::state::{PurchaseEvent, stray_id};
+use tickets::ticket_error::{TicketError, ensure};
+use tickets::venue::bookings::PUBLIC_SEATS_MAX;
+use tokio::time::Instant;
+use uuid::Uuid;
+
+use crate::book::CommitListener;
+use crate::{ShopError, TicketShop, rows};
+
+/// A buyer waits this long for the venue, and then gets allotted seats or none.
+const VENUE_TIMEOUT: Duration = Duration::from_secs(6);
+/// A page waits this long for what goes on without it too.
+const OUTCOME_TIMEOUT: Duration = Duration::from_secs(3);
+
+fn seated(purchase: Purchase) -> Result<Purchase, ShopError> {
+    match purchase.status {
+        PurchaseStatus::Ended(PurchaseEnding::Refused(refusal)) => Err(refusal.into()),
+        _ => Ok(purchase),
+    }
+}
+
+/// Turns a buyer away at no cost to the venue or the database, which matters when thousands come for a full house.
+fn check_room(new: &NewPurchase, mirror: &VenueMirror) -> Result<(), ShopRefusal> {
+    let map = mirror.map(new.wish.session).ok_or(TicketError::NoSession)?;
+    match new.wish.count() {
+        count if map.count(SeatState::Free) >= count => Ok(()),
+        count if mirror.is_reachable => Err(TicketError::NoneTogether(count as u32).into()),
+        _ => Err(ShopRefusal::VenueAway),
+    }
+}
+
+impl TicketShop {
+    pub(crate) async fn purchase(&self, id: Uuid) -> Result<Purchase, ShopError> {
+        Ok(rows::with_ids(&self.database.reader, &[id]).await?.pop().ok_or(ShopRefusal::NoPurchase)?)
+    }
+
+    pub(crate) async fn apply(&self, purchase: &Purchase, event: PurchaseEvent) -> Result<Purchase, ShopError> {
+        let id = purchase.id;
+        Ok(self
+            .book
+            .run(&purchase.store, vec![id], move |shop| shop.ledger.apply(id, event, shop.now).cloned())
+            .await?)
+    }
+
+    pub(crate) async fn provider(&self) -> Result<Arc<dyn CheckoutProvider>, ShopError> {
+        let provider = self.settings.current().await?.provider.clone();
+        Ok(provider.ok_or_else(|| ProviderError::Unavailable("the settings have no key".to_owned()))?)
+    }
+
+    /// Returns the purchase as it is when the time is up, if it is not done by then.
+    async fn wait_for(
+        &self,
+        mut commits: CommitListener,
+        mut purchase: Purchase,
+        within: Duration,
+        is_done: impl Fn(&Purchase) -> bool,
+    ) -> Result<Purchase, ShopError> {
+        let deadline = Instant::now() + within;
+        while !is_done(&purchase) && Instant::now() < deadline {
+            let is_later = |other: &&Purchase| other.rank() > purchase.rank();
+            purchase = match commits.next(|changed| changed.get(&purchase.id).filter(is_later).cloned()).await {
+                Some(changed) => changed,
+                None => self.purchase(purchase.id).await?,
+            };
+        }
+        Ok(purchase)
+    }
+
+    async fn check_new(&self, new: &NewPurchase) -> Result<(), ShopError> {
+        if !self.settings.current().await?.settings.venues.get(&new.store).is_some_and(|venue| venue.is_open) {
+            return Err(ShopRefusal::Closed.into());
+        }
+        if !domain::mail::is_address(&new.buyer.email) {
+            return Err(ShopRefusal::BadAddress.into());
+        }
+        let wish = &new.wish;
+        let is_few = (1..=PUBLIC_SEATS_MAX).contains(&wish.count()) && wish.tariffs.len() <= PUBLIC_SEATS_MAX;
+        ensure(is_few, TicketError::SeatCount(PUBLIC_SEATS_MAX as u32))?;
+        let tariffs = wish.seats.iter().map(|(_, tariff)| tariff).chain(wish.tariffs.iter().map(|(tariff, _)| tariff));
+        let mut texts = tariffs.chain([&new.buyer.name, &new.promo_code, &wish.zone]);
+        let is_short = texts.all(|text| text.is_empty() || is_plain(text, NAME_CHARS_MAX));
+        Ok(ensure(is_short, TicketError::BadName(NAME_CHARS_MAX as u32))?)
+    }
+
+    /// Holds the seats. For an id that is known it returns that purchase, in whatever status it is by now.
+    pub(crate) async fn place(&self, new: NewPurchase) -> Result<Purchase, ShopError> {
+        self.check_new(&new).await?;
+        let id = new.id;
+        let store = new.store.clone();
+        let mirror = self.mirror(&store).await?;
+        if let Err(refusal) = check_room(&new, &mirror)
+            && self.purchase(id).await.is_err()
+        {
+            return Err(refusal.into());
+        }
+
+        let commits = self.book.listen();
+        let known = mirror.clone();
+        let placed = self.book.run(&store, vec![id], move |shop| shop.ledger.place(new, &known, shop.now).cloned());
+        let within = if mirror.is_reachable { VENUE_TIMEOUT } else { Duration::ZERO };
+        let is_answered = |purchase: &Purchase| purchase.status != PurchaseStatus::Requested;
+        let purchase = self.wait_for(commits, placed.await?, within, is_answered).await?;
+
+        let is_full = matches!(
+            purchase.status,
+            PurchaseStatus::Ended(PurchaseEnding::Refused(ShopRefusal::Rule(TicketError::NoneTogether(_))))
+        );
+        if !is_answered(&purchase) || (is_full && mirror.has_allotted(purchase.wish.session)) {
+            let own =
+                self.book.run(&store, vec![id], move |shop| shop.ledger.fall_back(id, &mirror, shop.now).cloned());
+            let purchase = own.await?;
+            self.mirrors.expire(&store).await;
+            return seated(purchase);
+        }
+        seated(purchase)
+    }
+
+    /// Gives a held purchase its bill and its checkout, or its tickets if it costs nothing. Others are returned as they
+    /// are. After an error the seats stay held.
+    pub(crate) async fn checkout(&self, id: Uuid) -> Result<Purchase, ShopError> {
+        let purchase = self.purchase(id).await?;
+        if purchase.status != PurchaseStatus::Held || purchase.bill.is_some() {
+            return Ok(purchase);
+        }
+        let request = BillRequest {
+            store: &purchase.store,
+            receipt: purchase.receipt,
+            tickets: &purchase.sold_tickets(),
+            promo_code: &purchase.promo_code,
+            email: &purchase.buyer.email,
+            now: self.now_at(&purchase.store),
+        };
+        let bill = self.pricing.claim(request).await.map_err(ShopError::Bill)?;
+        let has_claims = bill.has_claims();
+        let billed = self.store_bill(&purchase, bill).await;
+        if billed.is_err() && has_claims {
+            self.pricing.release(&purchase.store, purchase.receipt).await.map_err(ShopError::Bill)?;
+        }
+        if let Err(ShopError::Provider(ProviderError::Unavailable(reason) | ProviderError::Refused(reason))) = &billed {
+            self.apply(&purchase, PurchaseEvent::ProviderFailed(reason.clone())).await?;
+        }
+        billed
+    }
+
+    async fn store_bill(&self, purchase: &Purchase, bill: PurchaseBill) -> Result<Purchase, ShopError> {
+        let total = bill.total();
+        let checkout = if total.is_zero() { None } else { Some(self.open_checkout(purchase, total).await?) };
+        self.apply(purchase, PurchaseEvent::Billed { bill, checkout }).await
+    }
+
+    async fn open_checkout(&self, purchase: &Purchase, amount: Money) -> Result<HostedCheckout, ShopError> {
+        let formats =
+            StoreId::new(&purchase.store).ok().and_then(|store| self.clock.directory().profile(&store).formats());
+        let l10n = tickets::localizer(purchase.buyer.language).with_formats(formats);
+        let first = &purchase.tickets.first().ok_or(ShopRefusal::HoldEnded)?.ticket;
+        let seats = purchase.tickets.iter().map(|bought| bought.ticket.seat_and_tariff());
+        let order_url = self.settings.current().await?.settings.order_url(purchase.id);
+        let new = NewCheckout {
+            purchase: purchase.id,
+            store: purchase.store.clone(),
+            title: format!("{}, {}", first.title, l10n.moment(first.starts)),
+            description: format!("{}: {}", first.hall, Vec::from_iter(seats).join(", ")),
+            amount,
+            email: purchase.buyer.email.clone(),
+            language: word_of(&purchase.buyer.language).to_owned(),
+            success_url: format!("{order_url}?paid=1"),
+            cancel_url: order_url,
+        };
+        let provider = self.provider().await?;
+        Ok(provider.open(&new).await?)
+    }
+
+    /// The buyer is often back before the webhook has come. If the provider is silent, the purchase stays as it is.
+    pub(crate) async fn refresh(&self, id: Uuid) -> Result<Purchase, ShopError> {
+        let commits = self.book.listen();
+        let mut purchase = self.purchase(id).await?;
+        if let Some(checkout) = purchase.checkout.as_ref().filter(|_| purchase.checkout_phase != CheckoutPhase::Closed)
+            && let Ok(state) = self.provider().await?.state(&checkout.id).await
+            && state != CheckoutState::Open
+        {
+            purchase = self.apply(&purchase, PurchaseEvent::Checked(state)).await?;
+        }
+        self.wait_for(commits, purchase, OUTCOME_TIMEOUT, |purchase| purchase.status != PurchaseStatus::PaidLate).await
+    }
+
+    /// Gives the seats back, unless it turns out to have been paid for.
+    pub(crate) async fn abandon(&self, id: Uuid) -> Result<Purchase, ShopError> {
+        let purchase = self.purchase(id).await?;
+        if !purchase.is_open() {
+            return Ok(purchase);
+        }
+        if let Some(checkout) = &purchase.checkout
+            && let Ok(state) = self.provider().await?.expire(&checkout.id).await
+            && matches!(state, CheckoutState::Paid(_) | CheckoutState::Processing)
+        {
+            return self.apply(&purchase, PurchaseEvent::Checked(state)).await;
+        }
+        let commits = self.book.listen();
+        let purchase = self.apply(&purchase, PurchaseEvent::Abandoned).await?;
+        // The buyer may ask for the same seats next.
+        let within = if self.mirror(&purchase.store).await?.is_reachable { OUTCOME_TIMEOUT } else { Duration::ZERO };
+        let purchase = self.wait_for(commits, purchase, within, |purchase| !purchase.progress.is_venue_due).await?;
+        self.mirrors.expire(&purchase.store).await;
+        Ok(purchase)
+    }
+
+    /// Waits a moment for the outcome, which is the status of the refund with this wish. It may still be under way.
+    pub(crate) async fn refund(&self, id: Uuid, wish: RefundWish) -> Result<Purchase, ShopError> {
+        let commits = self.book.listen();
+        let purchase = self.apply(&self.purchase(id).await?, PurchaseEvent::RefundAsked(wish)).await?;
+        let is_done = |purchase: &Purchase| !purchase.refunds.iter().any(PurchaseRefund::is_under_way);
+        self.wait_for(commits, purchase, OUTCOME_TIMEOUT, is_done).await
+    }
+
+    pub(crate) async fn resend(&self, id: Uuid, email: &str) -> Result<Purchase, ShopError> {
+        if !domain::mail::is_address(email) {
+            return Err(ShopRefusal::BadAddress.into());
+        }
+        self.apply(&self.purchase(id).await?, PurchaseEvent::Resent { email: email.trim().to_owned() }).await
+    }
+
+    pub(crate) async fn dismiss_trouble(&self, id: Uuid) -> Result<Purchase, ShopError> {
+        self.apply(&self.purchase(id).await?, PurchaseEvent::Troubled(None)).await
+    }
+
+    /// After an error the provider should send the notice again.
+    pub(crate) async fn take_notice(&self, notice: ProviderNotice) -> Result<(), ShopError> {
+        let (payment, event) = match notice {
+            ProviderNotice::Paid(payment) => return self.take_payment(payment).await,
+            ProviderNotice::CheckoutChanged { purchase } => {
+                return match self.refresh(purchase).await {
+                    Ok(_) | Err(ShopError::Refused(ShopRefusal::NoPurchase)) => Ok(()),
+                    Err(error) => Err(error),
+                };
+            }
+            ProviderNotice::RefundsChanged { payment } => (payment, PurchaseEvent::RefundsChanged),
+            ProviderNotice::Disputed { payment } => (payment, PurchaseEvent::Troubled(Some(PurchaseTrouble::Disputed))),
+            ProviderNotice::Other => return Ok(()),
+        };
+        let condition = "payment = $1 ORDER BY number LIMIT 1";
+        if let Some(purchase) = rows::purchases(&self.database.reader, condition, vec![payment.into()]).await?.pop() {
+            self.apply(&purchase, event).await?;
+        }
+        Ok(())
+    }
+
+    pub(crate) async fn take_payment(&self, payment: OnlinePayment) -> Result<(), ShopError> {
+        let store = payment.store.clone();
+        let ids = vec![payment.purchase, stray_id(&payment)];
+        Ok(self.book.run(&store, ids, |shop| shop.ledger.take_payment(payment, shop.now)).await?)
+    }
+}
