@@ -93,9 +93,12 @@ fn a_group_keeps_a_member_with_a_new_card_or_a_phone_in_other_digits() {
         let found = owner.page("/accounts?q=night").await;
         let customer = sandbox::management::between(&found, "<th scope=\"row\"><a href=\"", "\"");
         owner.submit(customer, &[("do", "replace_card"), ("card", "7000000001"), ("number", "7000000002")]).await;
+        owner.submit(customer, &[("do", "add_card"), ("number", "7000000009")]).await;
         says(&owner, customer, &["Customer groups See all club"]).await;
 
-        for (number, total) in [("7000000002", "80.91"), ("07700900123", "80.91"), ("7000000003", "89.90")] {
+        for (number, total) in
+            [("7000000002", "80.91"), ("07700900123", "80.91"), ("7000000003", "89.90"), ("7000000009", "89.90")]
+        {
             let script = format!(
                 r#"{{"do":"settle"}}
 {{"do":"sell","code":"MILK"}}

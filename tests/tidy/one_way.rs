@@ -146,3 +146,17 @@ fn fields_are_drawn_by_the_kit() {
     ];
     none(outside(&homes, takes_pairs, "takes a form without a type; take a `Lenient` struct"));
 }
+
+#[test]
+fn style_sheets_and_scripts_are_served_in_one_way() {
+    // Browsers keep these, for guests or for use without a line.
+    let homes = [
+        "actors/cashier/",
+        "actors/core/web/",
+        "actors/restaurant/online/src/pages/guest.rs",
+        "actors/stock/",
+        "actors/tickets/online_shop/src/pages/storefront/assets.rs",
+    ];
+    let names_type = |line: &Line| line.text.contains("\"text/css") || line.text.contains("\"text/javascript");
+    none(outside(&homes, names_type, "serves a file by itself; use `web::routes::asset`"));
+}

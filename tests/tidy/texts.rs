@@ -90,9 +90,11 @@ fn every_text_that_is_named_is_written() {
     let mut findings = Vec::new();
     let has_texts = |folder: &String| root().join(product_folder(folder)).join("locales").is_dir();
     for folder in manifests().into_iter().map(|manifest| manifest.folder).filter(has_texts) {
-        let mut own = known(&folder);
-        // A product's parts use its words too.
-        own.extend(known(product_folder(&folder)));
+        // A product's parts use its words, and may have some of their own.
+        let mut own = known(product_folder(&folder));
+        if root().join(&folder).join("locales").is_dir() {
+            own.extend(known(&folder));
+        }
         let mut files = Vec::new();
         sources_below(&root().join(&folder).join("src"), &mut files);
         sources_below(&root().join(&folder).join("templates"), &mut files);

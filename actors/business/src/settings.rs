@@ -132,3 +132,14 @@ impl BusinessSettings {
         self.tills.put_section(who, S::NAME, store, Some(json)).await
     }
 }
+
+/// A warning names at most so many stores.
+const NAMED_STORES_MAX: usize = 10;
+
+fn short_list(mut names: Vec<&str>) -> String {
+    if names.len() > NAMED_STORES_MAX {
+        names.truncate(NAMED_STORES_MAX);
+        names.push("…");
+    }
+    names.join(", ")
+}

@@ -13,7 +13,7 @@ use web::http_error::HttpError;
 use web::menu::{MenuGroup, MenuItem};
 use web::page::AppState;
 use web::rights::{ServeGuests, SetUpRestaurant};
-use web::routes::{GuardedRoute, get, post};
+use web::routes::{GuardedRoute, asset, get, post};
 use web::site::{Banner, Pages};
 use web::texts::{Localizer, Texts};
 
@@ -97,8 +97,8 @@ fn routes() -> Vec<GuardedRoute> {
         get("/kitchen/screen", Some(ServeGuests), |route| route.to(screen::page)),
         post("/kitchen/screen", Some(ServeGuests), |route| route.to(screen::watch)),
         get("/kitchen/revision", Some(ServeGuests), |route| route.to(screen::wait_for_change)),
-        get("/kitchen/screen.css", Some(ServeGuests), |route| route.to(screen::style)),
-        get("/kitchen/screen.js", Some(ServeGuests), |route| route.to(screen::script)),
+        asset("/kitchen/screen.css", Some(ServeGuests), include_str!("../assets/screen.css")),
+        asset("/kitchen/screen.js", Some(ServeGuests), include_str!("../assets/screen.js")),
         get(pass::PATH, Some(ServeGuests), |route| route.to(pass::page)),
         post(pass::PATH, Some(ServeGuests), |route| route.to(pass::watch)),
         get(pass::BOARD_PATH, Some(ServeGuests), |route| route.to(pass::board_page)),

@@ -28,7 +28,7 @@ fn operation(number: u128) -> OperationId {
 }
 
 fn customer(number: &str) -> Customer {
-    let card = Card { number: number.to_owned(), state: CardState::Active, day_max: None, pin: None };
+    let card = Card::new(number);
     let wallets = vec![CustomerWallet { wallet: Wallet::Prepaid, asset: MONEY, limit: 0 }];
     Customer { cards: vec![card], wallets, ..Customer::default() }
 }
@@ -159,7 +159,7 @@ fn store_of(customer: Customer) -> Subordinate {
     let ack = |nonce, down_next| RootReply::Ack { epoch: 0, inc: 0, up_next: 0, down_next, recover: false, nonce };
     store.on_reply(ack(7, 0), NOW);
     let mut known = Customer { owner: 1, ..customer };
-    let blocked = Card { number: "7002".to_owned(), state: CardState::Blocked, day_max: None, pin: None };
+    let blocked = Card { state: CardState::Blocked, ..Card::new("7002") };
     known.cards.push(blocked);
     let right = prepaid(1).at(AccountKind::Escrow, STORE);
     let grant = Transfer::plain(operation(2).line(1), TransferCode::LeaseGrant, prepaid(1), right, 1_000);

@@ -16,7 +16,7 @@ use web::http_error::HttpError;
 use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
 use web::rights::{ServeGuests, SetUpRestaurant, ViewSales, ViewStores};
-use web::routes::{GuardedRoute, get, post};
+use web::routes::{GuardedRoute, asset, get, post};
 use web::site::{Banner, Pages};
 use web::texts::{Localizer, Texts};
 
@@ -111,7 +111,7 @@ pub fn routes() -> Vec<GuardedRoute> {
         get(phone::PATH, Some(ServeGuests), |route| route.to(phone::page)),
         post(phone::PATH, Some(ServeGuests), |route| route.to(phone::act)),
         get("/live/tables", Some(ServeGuests), |route| route.to(phone::live)),
-        get("/tables/phone.css", Some(ServeGuests), |route| route.to(phone::style)),
+        asset("/tables/phone.css", Some(ServeGuests), include_str!("../assets/phone.css")),
         get(dish::PATH, Some(ServeGuests), |route| route.to(dish::page)),
         post(dish::PATH, Some(ServeGuests), |route| route.to(dish::add)),
         get(stop_list::PATH, Some(ServeGuests), |route| route.to(stop_list::page)),
@@ -122,8 +122,8 @@ pub fn routes() -> Vec<GuardedRoute> {
         post(setup::PATH, Some(SetUpRestaurant), |route| route.to(setup::save)),
         get(setup::floor::PATH, Some(SetUpRestaurant), |route| route.to(setup::floor::page)),
         post(setup::floor::PATH, Some(SetUpRestaurant), |route| route.to(setup::floor::save)),
-        get("/restaurant/floor/editor.js", Some(SetUpRestaurant), |route| route.to(setup::floor::script)),
-        get("/restaurant/floor/editor.css", Some(SetUpRestaurant), |route| route.to(setup::floor::style)),
+        asset("/restaurant/floor/editor.js", Some(SetUpRestaurant), include_str!("../assets/floor_editor.js")),
+        asset("/restaurant/floor/editor.css", Some(SetUpRestaurant), include_str!("../assets/floor_editor.css")),
         // The first feature with a path serves it, and the restaurant stands before the scales.
         get("/", Some(ViewStores), |route| route.to(setup::home::page)),
     ]

@@ -25,7 +25,6 @@ mod usher;
 use db::database::Database;
 use std::collections::BTreeSet;
 
-use actix_web::HttpResponse;
 use db::changes::LoggedChange;
 use domain::validation::ValidationError;
 use sea_orm::DbErr;
@@ -35,7 +34,7 @@ use web::http_error::HttpError;
 use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
 use web::rights::ViewSales;
-use web::routes::{GuardedRoute, get, post};
+use web::routes::{GuardedRoute, asset, get, post};
 use web::site::{Banner, Pages};
 use web::texts::{Localizer, Texts};
 
@@ -112,11 +111,9 @@ fn routes() -> Vec<GuardedRoute> {
         post(sales::PATH, Some(ManageTickets), |route| route.to(ticket::act)),
         get(tills::PATH, Some(AdmitGuests), |route| route.to(tills::page)),
         post(tills::PATH, Some(AdmitGuests), |route| route.to(tills::act)),
-        get("/tickets/calendar.css", None, |route| route.to(calendar::style)),
-        get("/tickets/calendar.js", None, |route| route.to(calendar::script)),
-        get("/tickets/gate.js", None, |route| {
-            route.to(async || asset("javascript", include_str!("../assets/gate.js")))
-        }),
+        asset("/tickets/calendar.css", None, calendar::STYLE),
+        asset("/tickets/calendar.js", None, calendar::SCRIPT),
+        asset("/tickets/gate.js", None, include_str!("../assets/gate.js")),
     ];
     pages
         .into_iter()
@@ -125,10 +122,6 @@ fn routes() -> Vec<GuardedRoute> {
         .chain(agents::routes())
         .chain(api::routes())
         .collect()
-}
-
-fn asset(kind: &str, text: &'static str) -> HttpResponse {
-    HttpResponse::Ok().content_type(format!("text/{kind}; charset=utf-8")).body(text)
 }
 
 impl TicketServer {
@@ -174,11 +167,7 @@ async fn change_venue<T: Send + 'static>(
     if let Err(error) = log_changes(page, changes).await {
         tracing::error!(%error, "a change of the venue is missing from the log");
     }
-    result.map_err(|invalid| validation_refusal(&page.l10n, &invalid))
-}
-
-pub fn validation_refusal(l10n: &Localizer, invalid: &ValidationError) -> HttpError {
-    forms::refusal(l10n, forms::explain(l10n, invalid), invalid)
+    result.map_err(|invalid| forms::refuse_value(&page.l10n, &invalid))
 }
 
 fn read(l10n: &Localizer, fields: &[Field], sent: &forms::FormData) -> Result<Value, HttpError> {

@@ -22,7 +22,7 @@ use web::rights::ViewStores;
 use web::routes::api::{JsonResponse, JsonResult};
 use web::texts::Localizer;
 
-use super::{BusinessSettings, OwnerPage, PageQuery, preview};
+use super::{BusinessSettings, OwnerPage, PageQuery, preview, short_list};
 use crate::checks::check_business;
 use crate::day_end;
 use crate::registering::zone::machine_zone;
@@ -32,7 +32,6 @@ pub(crate) const API: &str = "/api/v1/business";
 /// The button that fills the form from the country that was chosen.
 const CHOOSE_COUNTRY: &str = "country";
 const FILLED_FROM: &str = "filled_from";
-const NAMED_STORES_MAX: usize = 10;
 
 /// The kinds of business, in the order in which they are offered.
 pub(crate) const KINDS: [ProductChoice; 3] = [
@@ -304,17 +303,13 @@ async fn confirm_zone(
         shifts.iter().filter(|shift| !shift.is_in(zone)).map(|shift| &*shift.store).collect();
     let would_move =
         |store: &&StoreRecord| !store.is_closed && store.zone.is_none() && elsewhere.contains(store.code.as_str());
-    let mut names: Vec<&str> = directory.stores.values().filter(would_move).map(|store| &*store.name).collect();
+    let names: Vec<&str> = directory.stores.values().filter(would_move).map(|store| &*store.name).collect();
     if names.is_empty() {
         return Ok(());
     }
 
-    if names.len() > NAMED_STORES_MAX {
-        names.truncate(NAMED_STORES_MAX);
-        names.push("…");
-    }
     form.fill(&BusinessForm { confirmed_zone: zone.name().to_owned(), ..typed });
-    Err(validation_error!("zone", "bad-zone-differs", stores = names.join(", ")).into())
+    Err(validation_error!("zone", "bad-zone-differs", stores = short_list(names)).into())
 }
 
 /// Only set-up itself says whether it is finished. A program that knows no end of the day leaves that as it is.

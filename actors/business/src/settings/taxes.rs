@@ -15,10 +15,9 @@ use web::page_layout::redirect;
 
 use super::scope::SettingsScope;
 use super::tax_form::TaxForm;
-use super::{BusinessSettings, OwnerPage, PageQuery, defaults, preview};
+use super::{BusinessSettings, NAMED_STORES_MAX, OwnerPage, PageQuery, defaults, preview, short_list};
 
 pub(crate) const PATH: &str = "/settings/taxes";
-const NAMED_STORES_MAX: u64 = 10;
 
 /// [`TaxForm`] reads the numbered fields of the classes.
 #[derive(Serialize, Deserialize)]
@@ -63,14 +62,10 @@ impl BusinessSettings {
 }
 
 async fn own_rates_warning(page: &OwnerPage) -> Result<Option<String>, HttpError> {
-    let codes = page.tills.stores_with_section(TaxRules::NAME, NAMED_STORES_MAX + 1).await?;
+    let codes = page.tills.stores_with_section(TaxRules::NAME, NAMED_STORES_MAX as u64 + 1).await?;
     let directory = page.records.directory();
-    let names: Vec<&str> = codes
-        .iter()
-        .zip(0..)
-        .map(|(code, index)| if index < NAMED_STORES_MAX { directory.store_name(code) } else { "…" })
-        .collect();
-    Ok((!names.is_empty()).then(|| page.l10n.tr_with("taxes-own-rates", [("stores", names.join(", ").into())])))
+    let names = Vec::from_iter(codes.iter().map(|code| directory.store_name(code)));
+    Ok((!names.is_empty()).then(|| page.l10n.tr_with("taxes-own-rates", [("stores", short_list(names).into())])))
 }
 
 async fn render(

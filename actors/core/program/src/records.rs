@@ -30,7 +30,7 @@ use web::site::Pages;
 use web::texts::{Localizer, Texts};
 
 pub use self::book::{
-    BookPage, ListedRecord, RecordBook, RecordFields, RecordKind, RecordOfKind, RecordSheet, RecordSubject,
+    BookPage, ListedRecord, OfferedKind, RecordBook, RecordFields, RecordOfKind, RecordSheet, RecordSubject,
     is_archived, without_archive_mark,
 };
 pub use self::list::{Author, RecordChange, RecordList, RecordState};

@@ -309,6 +309,11 @@ pub fn refusal(l10n: &Localizer, text: String, invalid: &ValidationError) -> Htt
     HttpError::against_rules(text).at_field(&invalid.field, &explain(l10n, invalid))
 }
 
+/// Refuses a form with what is wrong with a value, and points at its field.
+pub fn refuse_value(l10n: &Localizer, invalid: &ValidationError) -> HttpError {
+    HttpError::about_field(&invalid.field, &explain(l10n, invalid))
+}
+
 struct InvalidInput<'a> {
     /// The text with this key explains the mistake.
     key: &'static str,

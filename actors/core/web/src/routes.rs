@@ -144,6 +144,14 @@ pub fn get(path: &'static str, right: Option<Right>, route: AttachHandler) -> Gu
     GuardedRoute::new("GET", path, right, route(web::get()))
 }
 
+/// Serves a built-in style sheet or script. The end of `path` says which it is.
+pub fn asset(path: &'static str, right: Option<Right>, text: &'static str) -> GuardedRoute {
+    let content_type =
+        if path.ends_with(".css") { "text/css; charset=utf-8" } else { "text/javascript; charset=utf-8" };
+    let serve = move || async move { actix_web::HttpResponse::Ok().content_type(content_type).body(text) };
+    GuardedRoute::new("GET", path, right, web::get().to(serve))
+}
+
 pub fn post(path: &'static str, right: Option<Right>, route: AttachHandler) -> GuardedRoute {
     GuardedRoute::new("POST", path, right, route(web::post()))
 }

@@ -9,7 +9,7 @@ use domain::validation_error;
 use domain::word::word_of;
 use program::events::{EventKind, EventPublisher};
 use program::records::{
-    ActionOutcome, Author, BookPage, ListPlace, ListedRecord, RecordBook, RecordFields, RecordKind, RecordList,
+    ActionOutcome, Author, BookPage, ListPlace, ListedRecord, OfferedKind, RecordBook, RecordFields, RecordList,
     RecordOfKind, RecordSheet, RecordState, RecordSubject, RecordUse,
 };
 use ring::rand::SystemRandom;
@@ -167,9 +167,9 @@ impl RecordBook for SavedReports {
         Ok(all)
     }
 
-    fn kinds(page: &ChannelsPage, all: &[ListedRecord]) -> Vec<RecordKind> {
+    fn kinds(page: &ChannelsPage, all: &[ListedRecord]) -> Vec<OfferedKind> {
         let can_add = |kind: &&ChannelKind| **kind != ChannelKind::Mail || all.iter().all(|record| record.id != MAIL);
-        let offer = |kind: &ChannelKind| RecordKind {
+        let offer = |kind: &ChannelKind| OfferedKind {
             name: word_of(kind),
             title: kind.text(&page.l10n, "title"),
             about: kind.text(&page.l10n, "about"),

@@ -2,7 +2,7 @@
 
 use domain::validation::check_text;
 use program::records::{
-    Author, BookPage, ListPlace, ListedRecord, RecordBook, RecordFields, RecordKind, RecordList, RecordOfKind,
+    Author, BookPage, ListPlace, ListedRecord, OfferedKind, RecordBook, RecordFields, RecordList, RecordOfKind,
     RecordSheet, RecordState, RecordSubject, RecordUse,
 };
 use serde::Deserialize;
@@ -80,8 +80,8 @@ impl RecordBook for Exchange {
         Ok(all)
     }
 
-    fn kinds(page: &EditorPage, _: &[ListedRecord]) -> Vec<RecordKind> {
-        let offer = |name| RecordKind {
+    fn kinds(page: &EditorPage, _: &[ListedRecord]) -> Vec<OfferedKind> {
+        let offer = |name| OfferedKind {
             name,
             title: page.tr(&format!("format-{name}")),
             about: page.tr(&format!("format-{name}-about")),

@@ -169,9 +169,8 @@ async fn save(page: PrintersPage, form_data: FormData) -> HttpResult {
         return render(&page, stale);
     }
 
-    let routing = forms::read(l10n, &fields(l10n), &form_data).and_then(|values| {
-        read_routing(&values.into()).map_err(|invalid| forms::refusal(l10n, forms::explain(l10n, &invalid), &invalid))
-    });
+    let routing = forms::read(l10n, &fields(l10n), &form_data)
+        .and_then(|values| read_routing(&values.into()).map_err(|invalid| forms::refuse_value(l10n, &invalid)));
     let routing = match routing {
         Ok(routing) => routing,
         Err(refusal) => return render(&page, Flash::refused(refusal, form_data)),

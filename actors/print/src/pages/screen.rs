@@ -84,14 +84,6 @@ pub(super) async fn page(page: KitchenPage, query: Query<Lenient<ScreenForm>>) -
     page.render(name, PATH, &ScreenTemplate { l10n: &page.l10n, name })
 }
 
-pub(super) async fn style() -> HttpResponse {
-    HttpResponse::Ok().content_type("text/css; charset=utf-8").body(include_str!("../../assets/screen.css"))
-}
-
-pub(super) async fn script() -> HttpResponse {
-    HttpResponse::Ok().content_type("text/javascript; charset=utf-8").body(include_str!("../../assets/screen.js"))
-}
-
 #[derive(Template)]
 #[template(path = "cards.html")]
 struct CardsTemplate<'a> {

@@ -3,7 +3,7 @@
 use domain::ids::OperatorNumber;
 use domain::loyalty::gift::gift_number;
 use domain::tender::Wallet;
-use processing::machine::customer::{Card, CardState, Customer, CustomerWallet};
+use processing::machine::customer::{Card, Customer, CustomerWallet};
 use processing::machine::root::{DeskAction, DeskRequest, Root};
 use processing::rules::ledger::{AccountId, AccountKind, OperationId};
 use runtime::clock::Clock;
@@ -29,7 +29,7 @@ async fn run() {
                 for n in next..until {
                     // Any odd factor: no number comes twice.
                     let number = gift_number("29", n.wrapping_mul(0x9E37_79B9_7F4A_7C15));
-                    let card = Card { number, state: CardState::Active, day_max: None, pin: None };
+                    let card = Card::new(number);
                     let wallets = vec![CustomerWallet { wallet: Wallet::Gift, asset: ASSET, limit: 0 }];
                     let customer = Customer { cards: vec![card], wallets, ..Customer::default() };
                     let owner = root.open_customer(customer).expect("opened");

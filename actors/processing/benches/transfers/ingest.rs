@@ -14,7 +14,7 @@ use link::apply::{Peer, PeerRole};
 use link::requests::{LinkRequest, RequestHandler, RequestRouter};
 use messages::codec::from_body;
 use messages::v1::accounts::{AccountOperation, ReceiptSettlement};
-use processing::machine::customer::{Card, CardState, Customer, CustomerWallet};
+use processing::machine::customer::{Card, Customer, CustomerWallet};
 use processing::machine::root::Root;
 use processing::machine::subordinate::{Subordinate, SubordinatePolicy};
 use processing::machine::wire::{RootRequest, RootResponse, ToRoot, WantTarget};
@@ -107,7 +107,7 @@ async fn run() {
     let (handle, node) = root_in(folder.path(), &Clock::system()).await;
     let open = |root: &mut Root, _| {
         for n in 0..CUSTOMERS {
-            let card = Card { number: format!("7{n:09}"), state: CardState::Active, day_max: None, pin: None };
+            let card = Card::new(format!("7{n:09}"));
             let wallets = vec![CustomerWallet { wallet: Wallet::Points, asset: POINTS, limit: 0 }];
             root.open_customer(Customer { cards: vec![card], wallets, ..Customer::default() }).expect("opened");
         }

@@ -10,7 +10,7 @@ use domain::tender::Wallet;
 use link::apply::{Peer, PeerRole};
 use messages::v1::accounts::{Authorisation, Authorise};
 use processing::ledger_writer::{LedgerFactory, LedgerHandle, LedgerWriter};
-use processing::machine::customer::{Card, CardState, Customer, CustomerWallet};
+use processing::machine::customer::{Card, Customer, CustomerWallet};
 use processing::machine::root::{self, DeskAction, DeskRequest, Root};
 use processing::machine::subordinate::{Subordinate, SubordinatePolicy};
 use processing::root_client::RootClient;
@@ -141,7 +141,7 @@ fn question(n: u32, operation: u32) -> Authorise {
 
 fn customers(root: &mut Root, which: std::ops::Range<u32>, now: processing::machine::InputTime) {
     for n in which {
-        let card = Card { number: card(n), state: CardState::Active, day_max: None, pin: None };
+        let card = Card::new(card(n));
         let wallets = vec![CustomerWallet { wallet: Wallet::Prepaid, asset: ASSET, limit: 0 }];
         let owner = root.open_customer(Customer { cards: vec![card], wallets, ..Customer::default() }).expect("opened");
         let asked = DeskRequest {

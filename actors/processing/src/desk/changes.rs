@@ -5,7 +5,7 @@ use domain::tender::Wallet;
 
 use super::notation::OtherCurrency;
 use super::words::{BadAmount, decimal, signed_amount, wallet_of};
-use crate::machine::customer::{Card, CardState, Customer, CustomerWallet};
+use crate::machine::customer::{Card, Customer, CustomerWallet};
 use crate::machine::root::{DeskAction, DeskError, DeskOutcome, DeskRequest, PeopleError, RequestState, Root};
 use crate::machine::{InputTime, ROOT};
 use crate::rules::ledger::{AccountId, OperationId};
@@ -54,16 +54,12 @@ pub struct NewCustomer {
 
 pub fn open(root: &mut Root, new: NewCustomer, now: InputTime) -> Result<u64, ChangeError> {
     let name = name_of(&new.name)?;
-    let cards = new.numbers.into_iter().map(card).collect();
+    let cards = new.numbers.into_iter().map(Card::new).collect();
     root.mark_time(now);
     let referred_by = new.brought_by.map(|number| root.owner_of(&number)).transpose()?;
     let birthday = new.birthday;
     let wallets = new.wallets;
     Ok(root.open_customer(Customer { name, cards, birthday, referred_by, wallets, ..Customer::default() })?)
-}
-
-pub fn card(number: String) -> Card {
-    Card { number, state: CardState::Active, day_max: None, pin: None }
 }
 
 pub fn name_of(text: &str) -> Result<String, ChangeError> {

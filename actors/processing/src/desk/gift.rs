@@ -8,10 +8,10 @@ use domain::tender::Wallet;
 use rand::RngExt as _;
 use serde::{Deserialize, Serialize};
 
-use super::changes::{card, submit};
+use super::changes::submit;
 use super::words::{BadAmount, MONEY_ASSET, amount, new_operation};
 use crate::machine::InputTime;
-use crate::machine::customer::{Customer, CustomerWallet};
+use crate::machine::customer::{Card, Customer, CustomerWallet};
 use crate::machine::root::{DeskAction, DeskError, DeskRequest, PeopleError, Root};
 use crate::rules::ledger::{AccountId, AccountKind, LotTerms};
 
@@ -135,7 +135,7 @@ pub fn issue(
         let number = gift_number(&batch.prefix, *random);
         let customer = Customer {
             name: batch.name(),
-            cards: vec![card(number)],
+            cards: vec![Card::new(number)],
             wallets: vec![CustomerWallet { wallet: Wallet::Gift, asset: MONEY_ASSET, limit: 0 }],
             ..Customer::default()
         };

@@ -18,11 +18,11 @@ use imports::{ChangedField, ChangedRow, ImportReport, ImportWords, LISTED_MAX};
 use web::forms::explain;
 use web::texts::Localizer;
 
-use super::changes::{ChangeError, card, submit};
+use super::changes::{ChangeError, submit};
 use super::gift;
 use super::words::{MONEY_ASSET, birthday_text, decimal, new_operation, wallet_of};
 use crate::machine::InputTime;
-use crate::machine::customer::{CARDS_MAX, Customer, CustomerWallet};
+use crate::machine::customer::{CARDS_MAX, Card, Customer, CustomerWallet};
 use crate::machine::root::{DeskAction, Root};
 use crate::rules::ledger::{Day, LotTerms};
 use columns::CustomerField;
@@ -217,7 +217,7 @@ fn merged<'r>(
     let mut cards = Vec::new();
     for number in &entry.numbers {
         let Some(known) = root.owner_of_number(number) else {
-            cards.push(card(number.clone()));
+            cards.push(Card::new(number.clone()));
             continue;
         };
         let fits = old.get_or_insert(known).owner == known.owner && known.is_gift_card() == entry.is_gift_card;

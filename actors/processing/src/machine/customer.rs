@@ -68,6 +68,15 @@ pub struct Card {
     /// The PIN's hash; see `subordinate::limits::pin_of`.
     #[serde(default)]
     pub pin: Option<String>,
+    /// The number of the card that has taken its place. Earlier releases did not record it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replaced_by: Option<String>,
+}
+
+impl Card {
+    pub fn new(number: impl Into<String>) -> Card {
+        Card { number: number.into(), state: CardState::Active, day_max: None, pin: None, replaced_by: None }
+    }
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -98,10 +107,18 @@ impl Customer {
         exact.or_else(|| self.cards.iter().find(|card| phone::same(&card.number, number)))
     }
 
-    /// Lists the replaced cards that were issued before the card with this number.
+    /// Returns the cards whose place this one has taken, also through others. A card that does not name its
+    /// replacement counts for every later one.
     pub(crate) fn cards_replaced_before(&self, number: &str) -> Vec<String> {
-        let older = self.cards.iter().take_while(|card| !phone::same(&card.number, number));
-        older.filter(|card| card.state == CardState::Replaced).map(|card| card.number.clone()).collect()
+        let older = Vec::from_iter(self.cards.iter().take_while(|card| !phone::same(&card.number, number)));
+        let mut replaced: Vec<String> = Vec::new();
+        for card in older.into_iter().rev().filter(|card| card.state == CardState::Replaced) {
+            let leads_here = |next: &String| phone::same(next, number) || replaced.contains(next);
+            if card.replaced_by.as_ref().is_none_or(leads_here) {
+                replaced.insert(0, card.number.clone());
+            }
+        }
+        replaced
     }
 
     pub fn account(&self, wallet: Wallet, asset: u32) -> AccountId {

@@ -12,9 +12,7 @@ use web::texts::Localizer;
 
 use super::customer_view::CustomerView;
 use super::{choices, field};
-use crate::desk::changes::{
-    ChangeError, account_of, add_card, adjusted, card, name_of, replace_card, set_wallet, submit,
-};
+use crate::desk::changes::{ChangeError, account_of, add_card, adjusted, name_of, replace_card, set_wallet, submit};
 use crate::desk::notation::Notation;
 use crate::desk::tables::numbered;
 use crate::desk::words::{
@@ -266,7 +264,9 @@ pub(super) fn apply(
         CustomerAction::Block => root.update_customer(owner, |customer| customer.blocked = true)?,
         CustomerAction::Unblock => root.update_customer(owner, |customer| customer.blocked = false)?,
         CustomerAction::Rename => rename(root, owner, sent)?,
-        CustomerAction::AddCard => add_card(root, owner, Card { day_max: day_max(sent)?, ..card(number.to_owned()) })?,
+        CustomerAction::AddCard => {
+            add_card(root, owner, Card { day_max: day_max(sent)?, ..Card::new(number.to_owned()) })?
+        }
         CustomerAction::BlockCard | CustomerAction::UnblockCard => {
             require_own_card(root, owner, card_number)?;
             let state = if action == CustomerAction::BlockCard { CardState::Blocked } else { CardState::Active };

@@ -15,7 +15,7 @@ use link::apply::{Peer, PeerRole};
 use link::requests::RequestError;
 use messages::v1::accounts::{AccountOperation, Authorisation, Authorise, ReceiptSettlement};
 use processing::ledger_writer::{BookLocation, LedgerFactory, LedgerHandle, LedgerWriter};
-use processing::machine::customer::{Card, CardState, Customer, CustomerWallet};
+use processing::machine::customer::{Card, Customer, CustomerWallet};
 use processing::machine::root::{self, DeskAction, DeskRequest, Root};
 use processing::machine::subordinate::{Subordinate, SubordinatePolicy};
 use processing::root_client::{RootClient, RootConnection};
@@ -122,7 +122,7 @@ impl PointsLedgers {
             let client = client.clone();
             let points = *points;
             let work = move |root: &mut Root, now| {
-                let card = Card { number: client, state: CardState::Active, day_max: None, pin: None };
+                let card = Card::new(client);
                 let wallets = vec![CustomerWallet { wallet: Wallet::Points, asset: POINTS, limit: 0 }];
                 let customer = Customer { cards: vec![card], wallets, ..Customer::default() };
                 let owner = root.open_customer(customer).expect("opened");

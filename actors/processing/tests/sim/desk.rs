@@ -76,7 +76,7 @@ pub(crate) fn customer(card: usize) -> Customer {
     let wallets = [(Wallet::Prepaid, MONEY), (Wallet::Points, POINTS)];
     Customer {
         name: format!("customer {card}"),
-        cards: vec![Card { number: card_number(card), state: CardState::Active, day_max: None, pin: None }],
+        cards: vec![Card::new(card_number(card))],
         wallets: wallets
             .iter()
             .map(|(wallet, asset)| CustomerWallet { wallet: *wallet, asset: *asset, limit: 0 })

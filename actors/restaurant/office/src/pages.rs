@@ -8,8 +8,6 @@ mod modifiers;
 mod stores;
 
 use actix_web::HttpResponse;
-use actix_web::http::header;
-use domain::validation::ValidationError;
 use messages::v1::business::Directory;
 use messages::v1::licence::Product;
 use messages::v1::settings::TaxRules;
@@ -26,7 +24,7 @@ use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
 use web::page_layout::{Flash, PageLayout, redirect};
 use web::rights::SetUpRestaurant;
-use web::routes::{GuardedRoute, get, post};
+use web::routes::{GuardedRoute, asset, get, post};
 use web::site::{Pages, Site};
 use web::texts::{Localizer, Texts};
 
@@ -79,7 +77,7 @@ fn routes() -> Vec<GuardedRoute> {
     let right = Some(SetUpRestaurant);
     let mut routes = vec![
         get(DISHES, right, |route| route.to(dishes::page)).for_stores(),
-        get("/menu/menu.css", right, |route| route.to(style)).for_stores(),
+        asset("/menu/menu.css", right, include_str!("../assets/menu.css")).for_stores(),
         get(ENTRY, right, |route| route.to(entry::page)).for_stores(),
         post(ENTRY, right, |route| route.to(entry::save)).for_stores(),
         get(MODIFIERS, right, |route| route.to(modifiers::list)).for_stores(),
@@ -96,13 +94,6 @@ fn routes() -> Vec<GuardedRoute> {
     routes
 }
 
-async fn style(_: EditorPage) -> HttpResponse {
-    HttpResponse::Ok()
-        .content_type("text/css; charset=utf-8")
-        .insert_header((header::CACHE_CONTROL, "no-cache"))
-        .body(include_str!("../assets/menu.css"))
-}
-
 #[derive(Deserialize)]
 struct MenuQuery {
     store: String,
@@ -111,14 +102,10 @@ struct MenuQuery {
     saved: bool,
 }
 
-fn refusal(l10n: &Localizer, invalid: &ValidationError) -> HttpError {
-    forms::refusal(l10n, forms::explain(l10n, invalid), invalid)
-}
-
 impl MenuBookError {
     fn refusal(self, l10n: &Localizer) -> HttpError {
         match self {
-            MenuBookError::Invalid(invalid) => refusal(l10n, &invalid),
+            MenuBookError::Invalid(invalid) => forms::refuse_value(l10n, &invalid),
             MenuBookError::Database(error) => HttpError::internal(error),
         }
     }

@@ -20,7 +20,7 @@ use web::menu::MenuItem;
 use web::page::{AppState, Page};
 use web::page_layout::{PageLayout, Section};
 use web::rights::{ServeGuests, SetUpRestaurant};
-use web::routes::{GuardedRoute, get, post};
+use web::routes::{GuardedRoute, asset, get, post};
 use web::site::Pages;
 use web::texts::{Localizer, Texts};
 
@@ -56,7 +56,7 @@ fn staff_routes() -> Vec<GuardedRoute> {
         get(SETTINGS, Some(SetUpRestaurant), |route| route.to(settings::page)),
         post(SETTINGS, Some(SetUpRestaurant), |route| route.to(settings::save)),
         get(CODES, Some(SetUpRestaurant), |route| route.to(settings::codes)),
-        get("/online-orders/codes.css", Some(SetUpRestaurant), |route| route.to(settings::style)),
+        asset("/online-orders/codes.css", Some(SetUpRestaurant), include_str!("../assets/table_codes.css")),
         get(RESERVATIONS, Some(ServeGuests), |route| route.to(reservations::list)).follows_switcher(),
         post(RESERVATIONS, Some(ServeGuests), |route| route.to(reservations::add)),
         get(RESERVATION, Some(ServeGuests), |route| route.to(reservations::page)),
@@ -68,7 +68,7 @@ fn staff_routes() -> Vec<GuardedRoute> {
 impl OnlineError {
     pub(crate) fn refusal(self, l10n: &Localizer) -> HttpError {
         match self {
-            OnlineError::Invalid(invalid) => forms::refusal(l10n, forms::explain(l10n, &invalid), &invalid),
+            OnlineError::Invalid(invalid) => forms::refuse_value(l10n, &invalid),
             OnlineError::Refused(refusal) => HttpError::against_rules(refusal.message_for_guests(l10n)),
             OnlineError::Conflict(conflict) => HttpError::conflict(forms::explain(l10n, &conflict)),
             OnlineError::Unavailable(key) => HttpError::busy(l10n.tr(key)),

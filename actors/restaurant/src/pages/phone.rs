@@ -179,10 +179,6 @@ pub(super) async fn live(page: WaiterPage, query: Query<Lenient<PhoneForm>>) -> 
     })
 }
 
-pub(super) async fn style() -> HttpResponse {
-    HttpResponse::Ok().content_type("text/css; charset=utf-8").body(include_str!("../../assets/phone.css"))
-}
-
 fn parse_line_id(text: &str) -> Option<LineId> {
     let (origin, piece) = text.split_once('.')?;
     Some(LineId { origin: origin.parse().ok()?, piece: piece.parse().ok()? })

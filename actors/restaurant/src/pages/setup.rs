@@ -10,7 +10,6 @@ use sea_orm::DbErr;
 use std::time::{Duration, Instant};
 
 use actix_web::web::Query;
-use domain::validation::ValidationError;
 use link::datasets;
 use messages::v1::catalogue::ITEMS;
 use serde::Deserialize;
@@ -123,12 +122,8 @@ pub(super) async fn page(page: SetupPage, query: Query<Lenient<RestaurantSetupQu
     render(&page, query.tab, Flash::done((query.done == "save").then(|| page.tr("saved"))))
 }
 
-fn refusal(page: &SetupPage, invalid: &ValidationError) -> HttpError {
-    forms::refusal(&page.l10n, forms::explain(&page.l10n, invalid), invalid)
-}
-
 async fn store(page: &SetupPage, setup: RestaurantSetup) -> Result<(), HttpError> {
-    setup.check().map_err(|invalid| refusal(page, &invalid))?;
+    setup.check().map_err(|invalid| forms::refuse_value(&page.l10n, &invalid))?;
     let before = page.menu.borrow().clone();
     let changes = chain::log::of_setup(page.records.store.as_str(), &before.setup, &setup);
     let redo = Redo::of_record(SETUP_REDO, "", &setup).compressed();
@@ -157,7 +152,7 @@ async fn check_new_parts(page: &SetupPage, before: &MenuContent, after: &MenuCon
             .map_err(HttpError::internal)?;
         match after.check_new_parts(before, &items) {
             Err(_) if began.elapsed() < ITEM_DEADLINE => tokio::time::sleep(ITEM_POLL_INTERVAL).await,
-            checked => return checked.map_err(|invalid| refusal(page, &invalid)),
+            checked => return checked.map_err(|invalid| forms::refuse_value(&page.l10n, &invalid)),
         }
     }
 }
@@ -169,7 +164,7 @@ async fn save_tab(
     form: &FormData,
 ) -> Result<(), HttpError> {
     let values = tab.read(&page.l10n, published, form)?;
-    let setup = tab.apply(&values, published).map_err(|invalid| refusal(page, &invalid))?;
+    let setup = tab.apply(&values, published).map_err(|invalid| forms::refuse_value(&page.l10n, &invalid))?;
     if tab == SetupTab::Modifiers {
         check_new_parts(page, &published.content, &setup.own_menu()).await?;
     }

@@ -16,7 +16,7 @@ use futures_util::future::LocalBoxFuture;
 use messages::v1::licence::Product;
 use tickets::pages::desk::{SetupDesk, SetupEdit};
 use tickets::pages::setup::{self, VenueSetupTab};
-use tickets::pages::{calendar, details, schedule, validation_refusal};
+use tickets::pages::{calendar, details, schedule};
 use tickets::programme::HallHead;
 use tickets::rights::ManageTickets;
 use tickets::setup::VenueSetup;
@@ -26,7 +26,7 @@ use web::http_error::{HttpError, HttpResult};
 use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
 use web::page_layout::PageLayout;
-use web::routes::{GuardedRoute, get, post};
+use web::routes::{GuardedRoute, asset, get, post};
 use web::site::{Pages, Site};
 use web::texts::{Localizer, Texts};
 
@@ -81,8 +81,8 @@ fn routes() -> Vec<GuardedRoute> {
         post(REFUSALS, right, |route| route.to(planner::note_refusals)).for_stores(),
         get(MEMBERSHIP, right, |route| route.to(membership::page)),
         post(MEMBERSHIP, right, |route| route.to(membership::act)),
-        get("/programme/calendar.css", right, |route| route.to(calendar::style)).for_stores(),
-        get("/programme/calendar.js", right, |route| route.to(calendar::script)).for_stores(),
+        asset("/programme/calendar.css", right, calendar::STYLE).for_stores(),
+        asset("/programme/calendar.js", right, calendar::SCRIPT).for_stores(),
     ];
     pages.into_iter().chain(api::routes()).collect()
 }
@@ -98,7 +98,7 @@ fn tabs(l10n: &Localizer) -> Vec<(&'static str, String)> {
 impl ProgrammeBookError {
     fn refusal(self, l10n: &Localizer) -> HttpError {
         match self {
-            ProgrammeBookError::Invalid(invalid) => validation_refusal(l10n, &invalid),
+            ProgrammeBookError::Invalid(invalid) => web::forms::refuse_value(l10n, &invalid),
             ProgrammeBookError::Database(error) => HttpError::internal(error),
         }
     }

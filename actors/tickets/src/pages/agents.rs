@@ -14,7 +14,7 @@ use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::ReportBuilder;
 use web::routes::{GuardedRoute, get, post};
 
-use super::{ManagerPage, change_venue, choices, sales, validation_refusal};
+use super::{ManagerPage, change_venue, choices, sales};
 use crate::rights::ManageTickets;
 
 const PATH: &str = "/tickets/agents";
@@ -90,7 +90,7 @@ async fn carry_out(page: &ManagerPage, form: &AgentForm) -> Result<Option<Sectio
     let is_new = form.action == AgentAction::Add;
     let name = if is_new { form.name.trim().to_owned() } else { form.agent.clone() };
     if page.agents.contains_key(&name) {
-        return Err(validation_refusal(l10n, &validation_error!("", "bad-agent-in-file", name = name)));
+        return Err(web::forms::refuse_value(l10n, &validation_error!("", "bad-agent-in-file", name = name)));
     }
     if form.action == AgentAction::Remove {
         let by = page.principal.name.clone();

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use actix_web::HttpResponse;
 use askama::Template;
 use chrono::{NaiveDate, TimeDelta};
 use serde::Deserialize;
@@ -15,8 +14,8 @@ use web::texts::Localizer;
 
 use super::desk::ScheduleDesk;
 use super::move_question::{self, ASK_FIRST, MoveRequest};
+use super::schedule;
 use super::session_edit::{hall_choices, scale_choices, show_choices};
-use super::{asset, schedule};
 use crate::VenueTime;
 use crate::ids::SessionId;
 use crate::plan::HallId;
@@ -28,6 +27,9 @@ pub(super) const PATH: &str = "/tickets/calendar";
 /// The style sheet has this many colours for shows.
 const COLOUR_COUNT: usize = 6;
 const START_FORMAT: &str = "%Y-%m-%dT%H:%M:%S%.f";
+
+pub const STYLE: &str = include_str!("../../assets/calendar.css");
+pub const SCRIPT: &str = include_str!("../../assets/calendar.js");
 
 pub(super) struct WeekCalendar {
     pub(super) schedule: VenueSchedule,
@@ -222,12 +224,4 @@ pub async fn act<D: ScheduleDesk>(page: D, FormBody(form): FormBody<Lenient<Cale
         Ok(response) => Ok(response),
         Err(refusal) => schedule::render(&page, form.value.week, Flash::refused(refusal, form.pairs)).await,
     }
-}
-
-pub async fn style() -> HttpResponse {
-    asset("css", include_str!("../../assets/calendar.css"))
-}
-
-pub async fn script() -> HttpResponse {
-    asset("javascript", include_str!("../../assets/calendar.js"))
 }

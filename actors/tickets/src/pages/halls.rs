@@ -16,12 +16,12 @@ use web::forms::{Field, FieldKind, Form, button, cell};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::ReportBuilder;
-use web::routes::{GuardedRoute, get, post};
+use web::routes::{GuardedRoute, asset, get, post};
 use web::texts::Localizer;
 
 use super::grid::{CellKind, InputGrid, grid_field, read_grid};
 use super::picture::PlanTemplate;
-use super::{ManagerPage, asset, change_venue, read, validation_refusal};
+use super::{ManagerPage, change_venue, read};
 use crate::plan::pretix::{self, FILE_BYTES_MAX};
 use crate::plan::{HallDesign, HallId, NAME_CHARS_MAX, SEATS_MAX, drawn};
 use crate::programme::Programme;
@@ -68,21 +68,11 @@ pub(super) fn routes() -> Vec<GuardedRoute> {
         post("/halls/{id}/plan", Some(ManageTickets), |route| route.to(import)),
         get("/halls/{id}/editor", Some(ManageTickets), |route| route.to(editor::page)),
         post("/halls/{id}/editor", Some(ManageTickets), |route| route.to(editor::save)),
-        get("/tickets/pages.css", None, |route| {
-            route.to(async || asset("css", include_str!("../../assets/pages.css")))
-        }),
-        get("/tickets/elements.js", None, |route| {
-            route.to(async || asset("javascript", include_str!("../../assets/elements.js")))
-        }),
-        get("/tickets/plan.js", None, |route| {
-            route.to(async || asset("javascript", include_str!("../../assets/plan.js")))
-        }),
-        get("/tickets/hall_editor.js", None, |route| {
-            route.to(async || asset("javascript", include_str!("../../assets/hall_editor.js")))
-        }),
-        get("/tickets/hall_sketch.js", None, |route| {
-            route.to(async || asset("javascript", include_str!("../../assets/hall_sketch.js")))
-        }),
+        asset("/tickets/pages.css", None, include_str!("../../assets/pages.css")),
+        asset("/tickets/elements.js", None, include_str!("../../assets/elements.js")),
+        asset("/tickets/plan.js", None, include_str!("../../assets/plan.js")),
+        asset("/tickets/hall_editor.js", None, include_str!("../../assets/hall_editor.js")),
+        asset("/tickets/hall_sketch.js", None, include_str!("../../assets/hall_sketch.js")),
     ]
 }
 
@@ -200,7 +190,7 @@ fn read_design(l10n: &Localizer, before: &HallDesign, sent: &Lenient<HallForm>) 
         design.draft.warnings.retain(|(key, _)| key != "warn-zones" || has_unnamed_zone);
     } else {
         design.drawing = read_grid(l10n, DRAWING, &values)?;
-        design.draft = drawn::draw(&design.drawing).map_err(|invalid| validation_refusal(l10n, &invalid))?;
+        design.draft = drawn::draw(&design.drawing).map_err(|invalid| web::forms::refuse_value(l10n, &invalid))?;
     }
     Ok(design)
 }
@@ -271,7 +261,7 @@ async fn import_plan(
     let l10n = &page.l10n;
     let bytes = read_plan_body(l10n, request, payload).await?;
     let parsed = actix_web::web::block(move || pretix::read(&bytes)).await.map_err(HttpError::internal)?;
-    let (name, draft) = parsed.map_err(|invalid| validation_refusal(l10n, &invalid))?;
+    let (name, draft) = parsed.map_err(|invalid| web::forms::refuse_value(l10n, &invalid))?;
     let name = match name.trim() {
         "" => l10n.tr("column-hall"),
         name => name.to_owned(),

@@ -19,11 +19,10 @@ use web::body::FormBody;
 use web::forms::lenient::{Lenient, parsed};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::redirect;
-use web::routes::{GuardedRoute, get, post};
+use web::routes::{GuardedRoute, asset, get, post};
 use web::site::Site;
 use web::texts::language_of;
 
-use super::asset;
 use crate::VenueTime;
 use crate::programme::{Programme, SessionId};
 use crate::seats::SeatState;
@@ -49,10 +48,8 @@ pub(super) fn routes() -> Vec<GuardedRoute> {
         get("/book/{id}/quote", None, |route| route.to(quote)),
         get("/booking/{id}", None, |route| route.to(booking)),
         post("/booking/{id}", None, |route| route.to(cancel)),
-        get("/tickets/book.css", None, |route| route.to(async || asset("css", include_str!("../../assets/book.css")))),
-        get("/tickets/book.js", None, |route| {
-            route.to(async || asset("javascript", include_str!("../../assets/book.js")))
-        }),
+        asset("/tickets/book.css", None, include_str!("../../assets/book.css")),
+        asset("/tickets/book.js", None, include_str!("../../assets/book.js")),
     ]
 }
 

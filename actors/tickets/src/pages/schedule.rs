@@ -19,7 +19,7 @@ use web::texts::Localizer;
 use super::calendar::WeekCalendar;
 use super::desk::{DeskAnswer, ScheduleDesk};
 use super::session_edit::read_moment;
-use super::{choices, read, validation_refusal};
+use super::{choices, read};
 use crate::programme::{Programme, Session};
 use crate::schedule::{ScheduleAction, ScheduleChange};
 
@@ -158,7 +158,7 @@ fn read_series(l10n: &Localizer, programme: &Programme, sent: &FormData) -> Resu
     };
 
     let every = values["every"].as_i64().filter(|minutes| *minutes > 0).map(TimeDelta::minutes);
-    let times = read_times(&field("times"), every).map_err(|invalid| validation_refusal(l10n, &invalid))?;
+    let times = read_times(&field("times"), every).map_err(|invalid| web::forms::refuse_value(l10n, &invalid))?;
 
     let from = field("from").parse::<NaiveDate>().ok().filter(|day| day.year() < 9_000);
     let from = from.ok_or_else(|| refused("bad-run", ""))?;

@@ -10,7 +10,7 @@ use link::apply::{Peer, PeerRole};
 use messages::v1::accounts::IdentifyCustomer;
 use processing::desk::changes::{NewCustomer, open};
 use processing::ledger_writer::{LedgerFactory, LedgerHandle, LedgerWriter};
-use processing::machine::customer::{Card, CardState, Customer, CustomerWallet};
+use processing::machine::customer::{Card, Customer, CustomerWallet};
 use processing::machine::subordinate::{Subordinate, SubordinatePolicy};
 use processing::root_client::RootClient;
 use processing::root_side::{LocalConnection, root_router};
@@ -110,7 +110,7 @@ fn wallets() -> Vec<CustomerWallet> {
 
 /// Somebody with this card.
 pub(crate) fn customer_of(number: &str) -> Customer {
-    let card = Card { number: number.to_owned(), state: CardState::Active, day_max: None, pin: None };
+    let card = Card::new(number);
     Customer { cards: vec![card], wallets: wallets(), ..Customer::default() }
 }
 

@@ -5,7 +5,7 @@ use domain::money::Money;
 use domain::tender::Wallet;
 use hq_node::tiers;
 use processing::campaigns;
-use processing::machine::customer::{Card, CardState, Customer, CustomerWallet, kind_of};
+use processing::machine::customer::{Card, Customer, CustomerWallet, kind_of};
 use processing::machine::derived;
 use processing::machine::root::{DeskAction, DeskRequest, Root};
 use processing::machine::subordinate::limits::pin_of;
@@ -149,7 +149,7 @@ fn open(root: &mut Root, new: &ScriptCustomer, now: processing::machine::InputTi
     });
 
     let pin = new.pin.as_ref().map(|pin| pin_of(&new.card, pin));
-    let card = Card { number: new.card.clone(), state: CardState::Active, day_max: None, pin };
+    let card = Card { pin, ..Card::new(new.card.clone()) };
     let customer = Customer {
         name: new.name.clone(),
         cards: vec![card],

@@ -36,7 +36,7 @@ pub trait RecordBook: AppState + Sized {
     fn list(page: &BookPage<Self>) -> impl Future<Output = Result<Vec<ListedRecord>, HttpError>>;
 
     /// Offers the kinds of which another record can be added. A list with one kind offers none.
-    fn kinds(_page: &BookPage<Self>, _all: &[ListedRecord]) -> Vec<RecordKind> {
+    fn kinds(_page: &BookPage<Self>, _all: &[ListedRecord]) -> Vec<OfferedKind> {
         Vec::new()
     }
 
@@ -131,7 +131,7 @@ impl RecordSubject<'_> {
     }
 }
 
-pub struct RecordKind {
+pub struct OfferedKind {
     pub name: &'static str,
     pub title: String,
     pub about: String,

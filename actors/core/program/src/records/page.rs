@@ -14,7 +14,7 @@ use web::routes::{GuardedRoute, get, post};
 use web::settings_list::{CountedTab, SettingsList, SettingsRow, SideSheet, UsageFold};
 
 use super::book::{self, RemovalOutcome};
-use super::{ActionOutcome, BookPage, ListedRecord, RecordBook, RecordKind, RecordState, RecordSubject, RecordUse};
+use super::{ActionOutcome, BookPage, ListedRecord, OfferedKind, RecordBook, RecordState, RecordSubject, RecordUse};
 
 const CHANGE_LOG: &str = "/changes";
 
@@ -206,7 +206,7 @@ async fn render<B: RecordBook>(
         summary: record.summary.clone(),
         is_open: open.is_some_and(|open| open.id == record.id),
     };
-    let kind_row = |kind: RecordKind| SettingsRow {
+    let kind_row = |kind: OfferedKind| SettingsRow {
         name: kind.title,
         href: Some(with_query(place.href, [("kind", kind.name)])),
         summary: kind.about,

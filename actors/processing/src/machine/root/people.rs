@@ -321,9 +321,10 @@ impl Root {
             let limits = customer.card(old).cloned();
             for card in customer.cards.iter_mut().filter(|card| phone::same(&card.number, old)) {
                 card.state = CardState::Replaced;
+                card.replaced_by = Some(new.to_owned());
             }
             let (day_max, pin) = limits.map_or((None, None), |card| (card.day_max, card.pin));
-            customer.cards.push(Card { number: new.to_owned(), state: CardState::Active, day_max, pin });
+            customer.cards.push(Card { day_max, pin, ..Card::new(new) });
         })
     }
 }

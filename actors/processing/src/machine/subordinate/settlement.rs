@@ -6,7 +6,7 @@ use messages::v1::accounts::{AccountOperation, OPERATIONS_MAX, ReceiptSettlement
 use super::till::{HELD, operation, provisional};
 use super::{MOVED, Subordinate, document, movement};
 use crate::machine::book::space;
-use crate::machine::customer::{Card, CardState, Customer, CustomerWallet, kind_of};
+use crate::machine::customer::{Card, Customer, CustomerWallet, kind_of};
 use crate::machine::log::{OriginStamp, StoreAction, StoreDocument};
 use crate::machine::wire::NUMBER_BYTES_MAX;
 use crate::machine::{InputTime, award_history, day_of, derived};
@@ -148,7 +148,7 @@ impl Subordinate {
 
         let customer = Customer {
             owner,
-            cards: vec![Card { number, state: CardState::Active, day_max: None, pin: None }],
+            cards: vec![Card::new(number)],
             wallets: vec![CustomerWallet { wallet: entry.wallet, asset: entry.asset, limit: 0 }],
             provisional: true,
             home: self.me,

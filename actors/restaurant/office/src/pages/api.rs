@@ -18,7 +18,7 @@ use web::routes::GuardedRoute;
 use web::routes::api::{EmptyObject, JsonResponse, JsonResult, get, post, put};
 
 use super::files::read_file;
-use super::{EditorPage, MenuScope, refusal};
+use super::{EditorPage, MenuScope};
 use crate::MenuBook;
 use crate::offers::offered_by;
 
@@ -75,7 +75,7 @@ async fn replace(scope: &MenuScope, put: impl FnOnce(&mut ChainMenus)) -> JsonRe
     put(&mut edit.menus);
     for entry in edit.menus.entries_mut(scope.store.as_deref()) {
         for tax in entry.takeaway_tax.iter_mut().chain(&mut entry.delivery_tax) {
-            *tax = stored_tax(&scope.rules, tax.clone()).map_err(|invalid| refusal(l10n, &invalid))?;
+            *tax = stored_tax(&scope.rules, tax.clone()).map_err(|invalid| web::forms::refuse_value(l10n, &invalid))?;
         }
     }
     edit.check_new_parts().await.map_err(|error| error.refusal(l10n))?;

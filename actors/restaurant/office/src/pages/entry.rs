@@ -13,7 +13,7 @@ use web::forms::{self, Field, FieldKind, Form, FormData, button, cell, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section};
 
-use super::{DISHES, ENTRY, EditorPage, MenuQuery, MenuScope, dishes, refusal};
+use super::{DISHES, ENTRY, EditorPage, MenuQuery, MenuScope, dishes};
 use crate::catalogue::MenuCatalogue;
 
 #[derive(Clone, Copy, PartialEq, Deserialize)]
@@ -39,7 +39,7 @@ impl<'a> EntryEditor<'a> {
             MenuCatalogue::named(&scope.page.database.reader, [typed]).await.map_err(HttpError::internal)?;
         let what = match scope.content.entry(typed) {
             Some(known) => known.what.clone(),
-            None => catalogue.what(typed).map_err(|invalid| refusal(&scope.page.l10n, &invalid))?,
+            None => catalogue.what(typed).map_err(|invalid| forms::refuse_value(&scope.page.l10n, &invalid))?,
         };
         let item = catalogue.items.remove(&what);
         let entries = if scope.store.is_some() { &scope.overrides.entries } else { &scope.menus.chain.entries };
@@ -150,7 +150,8 @@ impl<'a> EntryEditor<'a> {
     fn read(&self, form: &FormData) -> Result<MenuEntry, HttpError> {
         let l10n = &self.scope.page.l10n;
         let values = Value::from(forms::read(l10n, &self.fields(), form)?);
-        let mut entry = MenuEntry::of_cells(&values, &self.scope.rules).map_err(|invalid| refusal(l10n, &invalid))?;
+        let mut entry =
+            MenuEntry::of_cells(&values, &self.scope.rules).map_err(|invalid| forms::refuse_value(l10n, &invalid))?;
         entry.what.clone_from(&self.entry.what);
         entry.station = cell(&values, "new_station").or(entry.station);
         if entry.groups.len() > 1 {

@@ -16,7 +16,7 @@ use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section};
 use web::table::{Cell, TableOf};
 
-use super::{EditorPage, GROUP, MODIFIERS, MenuQuery, MenuScope, refusal};
+use super::{EditorPage, GROUP, MODIFIERS, MenuQuery, MenuScope};
 
 pub(super) async fn list(page: EditorPage, query: Query<Lenient<MenuQuery>>) -> HttpResult {
     let scope = MenuScope::open(page.erase_right(), &query.store).await?;
@@ -154,7 +154,7 @@ impl GroupEditor {
             edit.menus.remove_group(&self.group.name);
         } else {
             let values = forms::read(l10n, &self.fields(), &form.pairs)?.into();
-            self.apply(&values, &mut edit.menus).map_err(|invalid| refusal(l10n, &invalid))?;
+            self.apply(&values, &mut edit.menus).map_err(|invalid| forms::refuse_value(l10n, &invalid))?;
             edit.check_new_parts().await.map_err(|error| error.refusal(l10n))?;
         }
         self.scope.commit(edit).await

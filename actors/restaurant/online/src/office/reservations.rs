@@ -9,7 +9,6 @@ use db::{Executor, QueryExt};
 use domain::validation::ValidationError;
 use domain::{require, validation_error};
 use messages::codec::to_body;
-use program::events::Event;
 use program::size_limit::fitting;
 use restaurant::decide::GUESTS_MAX;
 use restaurant::online::reservation::{

@@ -1,6 +1,5 @@
 //! A restaurant's settings for online orders, and the sheet with the QR codes of its tables.
 
-use actix_web::HttpResponse;
 use actix_web::web::Query;
 use askama::Template;
 use serde::Deserialize;
@@ -151,8 +150,4 @@ pub(super) async fn codes(page: ManagerPage, query: Query<Lenient<OnlineSettings
         cards: front.menu.rooms.iter().flat_map(|room| &room.tables).map(card).collect(),
     };
     page.render(&title, ORDERS, &sheet)
-}
-
-pub(super) async fn style() -> HttpResponse {
-    HttpResponse::Ok().content_type("text/css; charset=utf-8").body(include_str!("../../assets/table_codes.css"))
 }

@@ -1,7 +1,5 @@
 //! The editor of a room's floor plan. Its form has a row for each table, and the script moves tables by editing those.
 
-use actix_web::HttpResponse;
-use actix_web::http::header;
 use actix_web::web::Query;
 use askama::Template;
 use domain::require;
@@ -16,7 +14,7 @@ use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::texts::Localizer;
 
-use super::{SetupPage, refusal, room_tabs, store};
+use super::{SetupPage, room_tabs, store};
 use crate::setup::cells::{flag, list, number};
 use crate::setup::{PLAN_HEIGHT, PLAN_WIDTH, RestaurantSetup, Room, TablePlace, table_names};
 
@@ -150,7 +148,7 @@ async fn put_room(
         setup.rooms.remove(index);
         read_plan(&forms::read(l10n, &plan_fields(l10n), &form.pairs)?.into(), name, &setup.rooms)
     };
-    let room = room.map_err(|invalid| refusal(page, &invalid))?;
+    let room = room.map_err(|invalid| forms::refuse_value(&page.l10n, &invalid))?;
     let name = room.name.clone();
     setup.rooms.insert(index, room);
     store(page, setup).await?;
@@ -174,16 +172,4 @@ pub(crate) async fn save(
         Err(refusal) if is_gone => Err(refusal),
         Err(refusal) => render(&page, &query.room, Flash::refused(refusal, form.pairs)),
     }
-}
-
-fn asset(content_type: &str, text: &'static str) -> HttpResponse {
-    HttpResponse::Ok().content_type(content_type).insert_header((header::CACHE_CONTROL, "no-cache")).body(text)
-}
-
-pub(crate) async fn script(_: SetupPage) -> HttpResponse {
-    asset("text/javascript; charset=utf-8", include_str!("../../../assets/floor_editor.js"))
-}
-
-pub(crate) async fn style(_: SetupPage) -> HttpResponse {
-    asset("text/css; charset=utf-8", include_str!("../../../assets/floor_editor.css"))
 }
