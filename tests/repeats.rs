@@ -85,10 +85,13 @@ fn calls() -> Vec<KeyedCall> {
     ]
 }
 
-/// The operator is asked where the administrator lacks the right.
+/// Others are asked where the administrator lacks the right.
 async fn assert_rule_is_declared(admin: &Visitor, database: &Database) {
-    access::sign_in::put(database, "operator", Role::Operator, PASSWORD).await.unwrap();
-    let operator = Visitor::sign_in(&admin.at, "operator", PASSWORD).await.unwrap();
+    let mut others = Vec::new();
+    for (name, role) in [("operator", Role::Operator), ("chief", Role::HqAdmin)] {
+        access::sign_in::put(database, name, role, PASSWORD).await.unwrap();
+        others.push(Visitor::sign_in(&admin.at, name, PASSWORD).await.unwrap());
+    }
     let document = admin.json("/api/openapi.json").await;
     for (path, methods) in document["paths"].as_object().unwrap() {
         for (method, operation) in methods.as_object().unwrap().iter().filter(|(method, _)| *method != "get") {
@@ -105,8 +108,10 @@ async fn assert_rule_is_declared(admin: &Visitor, database: &Database) {
                     request.header("idempotency-key", "a key").json(&json!({})).send().await.unwrap()
                 };
                 let mut answer = send(admin).await;
-                if answer.status() == 403 {
-                    answer = send(&operator).await;
+                for other in &others {
+                    if answer.status() == 403 {
+                        answer = send(other).await;
+                    }
                 }
                 let status = answer.status();
                 let text = answer.text().await.unwrap();

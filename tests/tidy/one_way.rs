@@ -155,6 +155,7 @@ fn style_sheets_and_scripts_are_served_in_one_way() {
         "actors/core/web/",
         "actors/restaurant/online/src/pages/guest.rs",
         "actors/stock/",
+        "devices/emulators/",
         "actors/tickets/online_shop/src/pages/storefront/assets.rs",
     ];
     let names_type = |line: &Line| line.text.contains("\"text/css") || line.text.contains("\"text/javascript");
