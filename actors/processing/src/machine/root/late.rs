@@ -16,18 +16,27 @@ use crate::rules::ledger::{AccountId, AccountKind, OperationId, TransferId};
 const FREE: u8 = 4;
 /// The operation's line for the uncovered part, which becomes a debt.
 const OWED: u8 = 5;
+/// Further spends of one wallet are repaid together.
+const OWED_SPENDS_MAX: usize = 200;
 const DEBT_ALERT_DELAY_MS: u64 = 30_000;
 /// The alerts wait no longer for a store whose tills have not all reported.
 const REPORTS_WAIT_MS: u64 = 60 * 60_000;
 
 /// The last operation that has left a wallet with a debt of which nobody was told yet.
-#[derive(Clone, Copy, Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(super) struct LateDebt {
     store: NodeId,
     operation: OperationId,
-    /// Its time, in Unix milliseconds.
+    /// After a restore, spends may come back before the money for them. Each is then repaid by itself, so that
+    /// statements show it at its own time. The earliest comes first.
     #[serde(default)]
-    at_ms: Option<i64>,
+    spends: Vec<OwedSpend>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+struct OwedSpend {
+    at_ms: i64,
+    amount: i64,
 }
 
 impl Root {
@@ -115,7 +124,11 @@ impl Root {
             let id = operation.line(OWED);
             let reference = transfer.reference;
             self.post(movement(id, TransferCode::LateSpend, debt_of(wallet), transfer.credit, left, reference), now);
-            let debt = LateDebt { store, operation, at_ms: Some(document.stamp.wall_ms) };
+            let mut spends = self.late_debts.get(&wallet).map(|debt| debt.spends.clone()).unwrap_or_default();
+            spends.push(OwedSpend { at_ms: document.stamp.wall_ms, amount: left });
+            spends.sort_unstable();
+            spends.truncate(OWED_SPENDS_MAX);
+            let debt = LateDebt { store, operation, spends };
             self.book.put(space::LATE_DEBT, &wallet.0.to_be_bytes(), &debt);
             // A steady flow of new debts must not put the alerts off for ever.
             if self.late_debts.is_empty() || now.moment.elapsed_ms < self.debts_quiet_ms + DEBT_ALERT_DELAY_MS {
@@ -282,30 +295,49 @@ impl Root {
         // Ignore merges during recovery: one that a store has reported may have been undone later.
         let debtors = if self.meta.recovering { vec![wallet.owner()] } else { self.one_person(wallet.owner()) };
         for debtor in debtors {
-            self.repay(wallet, debtor, AccountKind::Suspense, b"suspense", now);
-            self.repay(wallet, debtor, AccountKind::Debt, b"debt    ", now);
+            self.repay(wallet, debtor, AccountKind::Suspense, None, now);
+            self.repay_spends(wallet, debtor, now);
+            self.repay(wallet, debtor, AccountKind::Debt, None, now);
         }
     }
 
-    /// Pays from `wallet` what the debtor owes on the account of this kind. The operation's id is derived from `tag`.
-    fn repay(&mut self, wallet: AccountId, debtor: u64, kind: AccountKind, tag: &[u8], now: InputTime) {
+    fn repay_spends(&mut self, wallet: AccountId, debtor: u64, now: InputTime) {
+        let Some(mut debt) = self.late_debts.get(&wallet).filter(|_| debtor == wallet.owner()).cloned() else { return };
+        for spend in &mut debt.spends {
+            spend.amount -= self.repay(wallet, debtor, AccountKind::Debt, Some(*spend), now);
+        }
+        debt.spends.retain(|spend| spend.amount > 0);
+        self.book.put(space::LATE_DEBT, &wallet.0.to_be_bytes(), &debt);
+        self.late_debts.insert(wallet, debt);
+    }
+
+    /// Pays from `wallet` what the debtor owes on the account of this kind, or only one spend. Returns what was paid.
+    fn repay(
+        &mut self,
+        wallet: AccountId,
+        debtor: u64,
+        kind: AccountKind,
+        spend: Option<OwedSpend>,
+        now: InputTime,
+    ) -> i64 {
         let owed_to = AccountId::house(kind, wallet.asset(), 0, debtor);
-        let Some(account) = self.book.ledger.account(owed_to) else { return };
-        let owed = account.debits_posted - account.credits_posted;
+        let Some(account) = self.book.ledger.account(owed_to) else { return 0 };
+        let owed = (account.debits_posted - account.credits_posted).min(spend.map_or(i64::MAX, |spend| spend.amount));
         let available = self.book.ledger.available(wallet, now.moment.day).min(owed);
         if available <= 0 {
-            return;
+            return 0;
         }
 
+        let tag = if kind == AccountKind::Suspense { b"suspense" } else { b"debt    " };
         let subject: [&[u8]; 4] =
             [tag, &wallet.0.to_le_bytes(), &debtor.to_le_bytes(), &account.credits_posted.to_le_bytes()];
         let operation = derived(now, &subject);
-        // After a restore a spend may come back before the money for it, and this is what statements show of it.
-        if let Some(at_ms) = self.late_debts.get(&wallet).and_then(|debt| debt.at_ms) {
-            self.mark_origin(operation, at_ms, now);
+        if let Some(spend) = spend {
+            self.mark_origin(operation, spend.at_ms, now);
         }
-        let Some(payer) = self.fund_debtor(debtor, operation, wallet, available, now) else { return };
-        self.post(Transfer::plain(operation.line(1), TransferCode::Settle, payer, owed_to, available), now);
+        let Some(payer) = self.fund_debtor(debtor, operation, wallet, available, now) else { return 0 };
+        let repayment = Transfer::plain(operation.line(1), TransferCode::Settle, payer, owed_to, available);
+        if self.post(repayment, now).is_posted() { available } else { 0 }
     }
 
     /// The debtor's own wallet, funded from `wallet` if that is another customer's. Like every transfer between
