@@ -3,13 +3,13 @@
 const INPUTS = "input[name$='.item']";
 const PAUSE_MS = 150;
 
-const list = document.body.appendChild(Object.assign(document.createElement("datalist"), { id: "items" }));
 const names = new Map(Object.entries(JSON.parse(document.querySelector("[data-names]").dataset.names)));
 let pause = 0;
 
 function name(input) {
   const cell = input.parentElement;
-  input.setAttribute("list", list.id);
+  Object.assign(input, { autocomplete: "off", role: "combobox" });
+  input.ariaExpanded ??= "false";
   const note = cell.querySelector("small") ?? cell.appendChild(Object.assign(document.createElement("small"), { className: "quiet" }));
   note.textContent = names.get(input.value) ?? "";
 }
@@ -18,7 +18,8 @@ async function suggest(input) {
   const q = input.value;
   const found = await (await fetch(`/stock/scan/items?${new URLSearchParams({ q })}`)).json();
   for (const [code, called, barcodes] of found) for (const key of [code, ...barcodes.split("\n")]) if (key) names.set(key, called);
-  if (input.value === q) list.replaceChildren(...found.map(([code, called]) => new Option(called, code)));
+  const options = found.map(([code, called]) => ({ value: code, label: called, note: code }));
+  if (input.value === q) input.dispatchEvent(new CustomEvent("suggest", { detail: options, bubbles: true }));
   name(input);
 }
 

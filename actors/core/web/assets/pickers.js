@@ -55,6 +55,75 @@ function create(tag, properties) {
   return Object.assign(document.createElement(tag), properties);
 }
 
+/** The options under an input, of which the arrow keys choose one. */
+class OptionList {
+  /** @param {string} id */
+  constructor(id) {
+    this.element = create("span", { id, className: "picker-options", role: "listbox", hidden: true });
+    this.element.addEventListener("mousedown", (event) => event.preventDefault());
+    /** @type {HTMLInputElement | undefined} */
+    this.input = undefined;
+    this.active = -1;
+  }
+
+  /**
+   * @param {HTMLInputElement} input
+   * @param {PickerOption[]} options
+   * @param {(option: PickerOption) => void} pick
+   * @returns {void}
+   */
+  show(input, options, pick) {
+    this.hide();
+    for (const option of options) {
+      const id = `${this.element.id}-${this.element.children.length}`;
+      const row = create("span", { id, role: "option", textContent: option.label || option.value });
+      row.append(create("small", { textContent: option.note }));
+      row.addEventListener("click", () => pick(option));
+      this.element.append(row);
+    }
+    this.element.hidden = options.length === 0;
+    this.input = input;
+    input.ariaExpanded = String(options.length > 0);
+    input.setAttribute("aria-controls", this.element.id);
+  }
+
+  /** @returns {void} */
+  hide() {
+    this.element.replaceChildren();
+    this.element.hidden = true;
+    this.input?.setAttribute("aria-expanded", "false");
+    this.activate(-1);
+  }
+
+  /**
+   * @param {number} index
+   * @returns {void}
+   */
+  activate(index) {
+    const rows = [...this.element.children];
+    this.active = Math.min(Math.max(0, index), rows.length - 1);
+    for (const [position, row] of rows.entries()) row.ariaSelected = String(position === this.active);
+    this.input?.setAttribute("aria-activedescendant", rows[this.active]?.id ?? "");
+    rows[this.active]?.scrollIntoView({ block: "nearest" });
+  }
+
+  /**
+   * Returns false if the key means nothing to the list.
+   * @param {string} key
+   * @returns {boolean}
+   */
+  press(key) {
+    const row = this.element.children[this.active];
+    if (this.element.hidden) return false;
+    if (key === "ArrowDown") this.activate(this.active + 1);
+    else if (key === "ArrowUp") this.activate(this.active - 1);
+    else if (key === "Escape") this.hide();
+    else if (key === "Enter" && row instanceof HTMLElement) row.click();
+    else return false;
+    return true;
+  }
+}
+
 /**
  * Hides the field, and keeps it filled from a search box and the chips below that.
  * @param {HTMLInputElement | HTMLTextAreaElement} field
@@ -69,12 +138,12 @@ async function attachPicker(field, id) {
   if (labels.size > VALUES_MAX) return;
 
   const input = create("input", { placeholder: hint, autocomplete: "off", role: "combobox", ariaExpanded: "false" });
-  const list = create("span", { id, className: "picker-options", role: "listbox", ariaLabel: hint, hidden: true });
+  const list = new OptionList(id);
+  list.element.ariaLabel = hint ?? "";
   const chips = create("span", { className: "picker-chips" });
-  input.setAttribute("aria-controls", id);
   field.before(input);
   field.hidden = true;
-  field.parentElement?.after(list, chips);
+  field.parentElement?.after(list.element, chips);
 
   // Text that was typed and not picked is sent too. An empty field often means "all", which nobody meant then.
   const store = () => (field.value = [...labels.keys(), ...split(input.value)].join(`${separator} `));
@@ -92,32 +161,16 @@ async function attachPicker(field, id) {
     store();
     field.dispatchEvent(new Event("input", { bubbles: true }));
   };
-  let active = 0;
-  /** @type {(index: number) => void} */
-  const activate = (index) => {
-    active = Math.max(0, Math.min(index, list.children.length - 1));
-    for (const [position, row] of [...list.children].entries()) row.ariaSelected = String(position === active);
-    input.setAttribute("aria-activedescendant", list.children[active]?.id ?? "");
-    list.children[active]?.scrollIntoView({ block: "nearest" });
-  };
   /** @type {(options: PickerOption[]) => void} */
   const show = (options) => {
-    list.replaceChildren();
-    for (const option of options.filter(({ value }) => !labels.has(value))) {
-      const row = create("span", { id: `${id}-${list.children.length}`, role: "option", textContent: option.label });
-      row.append(create("small", { textContent: option.note }));
-      row.addEventListener("click", () => add(option));
-      list.append(row);
-    }
-    list.hidden = list.children.length === 0;
-    input.ariaExpanded = String(!list.hidden);
-    activate(0);
+    list.show(input, options.filter(({ value }) => !labels.has(value)), add);
+    list.activate(0);
   };
   /** @type {(option: PickerOption) => void} */
   const add = (option) => {
     labels.set(option.value, option.label);
     input.value = "";
-    show([]);
+    list.hide();
     drawChips();
   };
   /** @type {(values: string[]) => Promise<void>} */
@@ -133,10 +186,9 @@ async function attachPicker(field, id) {
   };
 
   offerWhileTyping(input, source, show);
-  list.addEventListener("mousedown", (event) => event.preventDefault());
-  input.addEventListener("blur", () => show([]));
+  input.addEventListener("blur", () => list.hide());
   input.addEventListener("input", () => {
-    show([]);
+    list.hide();
     store();
   });
   input.addEventListener("paste", (event) => {
@@ -146,14 +198,9 @@ async function attachPicker(field, id) {
     addAsTyped(values);
   });
   input.addEventListener("keydown", (event) => {
-    const row = list.children[active];
-    if (event.key === "ArrowDown") activate(active + 1);
-    else if (event.key === "ArrowUp") activate(active - 1);
-    else if (event.key === "Escape") show([]);
-    else if (event.key !== "Enter") return;
-    else if (row instanceof HTMLElement) row.click();
-    else addAsTyped(split(input.value));
-    event.preventDefault();
+    const isUsed = list.press(event.key);
+    if (!isUsed && event.key === "Enter") addAsTyped(split(input.value));
+    if (isUsed || event.key === "Enter") event.preventDefault();
   });
   await addAsTyped([...labels.keys()]);
 }
@@ -172,8 +219,54 @@ function ownOffers(input) {
 for (const [index, list] of [...document.querySelectorAll("datalist[data-column]")].entries()) {
   list.id = `offers-${index}`;
   const inputs = list.parentElement?.querySelectorAll(`td > [name$=".${list.getAttribute("data-column")}"]`);
-  for (const input of inputs ?? []) input.setAttribute("list", list.id);
+  for (const input of inputs ?? []) if (!input.hasAttribute("data-options")) input.setAttribute("list", list.id);
 }
+
+// A datalist would drop what the server has found without accents or hyphens. This list floats, so no table cuts it off.
+const suggestions = new OptionList("suggestions");
+suggestions.element.popover = "manual";
+let pickedValue = "";
+
+/** @returns {void} */
+function placeSuggestions() {
+  if (!suggestions.input || suggestions.element.hidden) return;
+  const { left, top, bottom } = suggestions.input.getBoundingClientRect();
+  const { offsetWidth, offsetHeight, style } = suggestions.element;
+  const fitsBelow = bottom + offsetHeight < innerHeight || top < offsetHeight;
+  style.left = `${Math.max(0, Math.min(left, innerWidth - offsetWidth))}px`;
+  style.top = `${fitsBelow ? bottom : top - offsetHeight}px`;
+}
+
+/**
+ * Any other text may be typed too, so Enter picks only what the arrow keys have chosen.
+ * @param {HTMLInputElement} input
+ * @param {PickerOption[]} options
+ * @returns {void}
+ */
+function suggest(input, options) {
+  if (document.activeElement !== input || (pickedValue && input.value === pickedValue)) return;
+  suggestions.show(input, options, ({ value }) => {
+    pickedValue = value;
+    input.value = value;
+    for (const name of ["input", "change"]) input.dispatchEvent(new Event(name, { bubbles: true }));
+  });
+  // Only what lies inside an open dialog can be clicked.
+  (input.closest("dialog, [popover]") ?? document.body).append(suggestions.element);
+  suggestions.element.showPopover();
+  placeSuggestions();
+}
+
+// A page's own script offers options by this event.
+addEventListener("suggest", (event) => {
+  if (event instanceof CustomEvent && event.target instanceof HTMLInputElement) suggest(event.target, event.detail);
+});
+addEventListener("keydown", (event) => suggestions.press(event.key) && event.preventDefault(), { capture: true });
+addEventListener("input", () => suggestions.hide());
+addEventListener("focusout", () => {
+  suggestions.hide();
+  pickedValue = "";
+});
+addEventListener("scroll", placeSuggestions, { capture: true });
 
 let pickerCount = 0;
 
@@ -182,16 +275,15 @@ let pickerCount = 0;
  * @returns {void}
  */
 function attachOptions(field) {
-  const id = `options-${pickerCount++}`;
   if (field instanceof HTMLInputElement && !field.dataset.separator) {
-    const list = document.body.appendChild(create("datalist", { id }));
-    field.setAttribute("list", id);
+    Object.assign(field, { autocomplete: "off", role: "combobox", ariaExpanded: "false" });
     offerWhileTyping(field, field.dataset.options ?? "", (options) => {
-      const labels = new Map([...options, ...ownOffers(field)].map(({ value, label }) => [value, label]));
-      list.replaceChildren(...[...labels].map(([value, label]) => new Option(label, value)));
+      const typed = field.value.toLowerCase();
+      const own = ownOffers(field).filter(({ value, label }) => `${value} ${label}`.toLowerCase().includes(typed));
+      suggest(field, [...own, ...options.filter((option) => own.every(({ value }) => value !== option.value))]);
     });
   } else if (field instanceof HTMLInputElement || field instanceof HTMLTextAreaElement) {
-    attachPicker(field, id);
+    attachPicker(field, `options-${pickerCount++}`);
   }
 }
 
