@@ -18,11 +18,12 @@ use uuid::Uuid;
 use web::address::with_query;
 
 /// Each name comes with what people type for it. No text finds another name.
-const NAMES: [(&str, &[&str]); 8] = [
+const NAMES: [(&str, &[&str]); 9] = [
     ("Crème Brûlée", &["creme", "BRULEE crème", "cre\u{300}me"]),
     ("Jose Nunez", &["José", "núñez jose"]),
     ("O’Brien", &["o'brien", "obrien", "brien"]),
     ("Coca-Cola", &["coca cola", "cocacola", "Coca–Cola"]),
+    ("Pont-l'Évêque", &["Pont-l'Évêque", "leveque", "pont l’eveque", "eveque"]),
     ("Anne Marie", &["anne-marie"]),
     ("Weißwurst Łódź", &["weisswurst", "lodz"]),
     ("Мёд", &["мед", "МЁД"]),

@@ -54,7 +54,7 @@ impl SearchText {
     }
 }
 
-fn is_hyphen(sign: char) -> bool {
+pub fn is_hyphen(sign: char) -> bool {
     HYPHENS.contains(&sign)
 }
 

@@ -7,7 +7,7 @@ use db::{Executor, QueryExt, RawSql, SelectExt};
 use domain::barcode::in_store::InStoreRules;
 use domain::ids::OperatorNumber;
 use domain::item::variant::{VARIANTS_MAX, sort_variants};
-use domain::search::{SearchText, fold};
+use domain::search::{SearchText, fold, is_hyphen};
 use domain::text::word_form;
 use messages::codec::from_body;
 use messages::v1::catalogue::{BarcodeRule, Item, Operator};
@@ -144,12 +144,19 @@ fn words_of(form: &str) -> impl Iterator<Item = &str> {
     form.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty())
 }
 
+/// "Pont-l’Évêque" gives itself and "l’Évêque".
+fn tails_of(word: &str) -> impl Iterator<Item = &str> {
+    let signs = word.match_indices(is_hyphen);
+    [word].into_iter().chain(signs.map(|(at, sign)| &word[at + sign.len()..]))
+}
+
 /// Returns the words by whose beginnings a name is found: "l’Été" gives "l", "été", "ete" and "lete". Those that are not
 /// folded come first, and serve a till that goes back to an earlier release.
 pub(super) fn indexed_words(name: &str) -> Vec<String> {
     let mut words = Vec::from_iter(words_of(&word_form(name)).map(str::to_owned));
     let folded_parts = Vec::from_iter(words.iter().flat_map(|word| word.split('ʼ')).map(fold));
-    for word in folded_parts.iter().map(String::as_str).chain(words_of(&fold(name))) {
+    let tails = Vec::from_iter(name.split_whitespace().flat_map(tails_of).map(fold));
+    for word in folded_parts.iter().map(String::as_str).chain(tails.iter().flat_map(|tail| words_of(tail))) {
         if !word.is_empty() && words.iter().all(|known| known != word) {
             words.push(word.to_owned());
         }
