@@ -8,6 +8,7 @@ use reqwest::Method;
 use sandbox::program::{binary, output_of};
 use sandbox::terminal::F5;
 use sandbox::visitor::Visitor;
+use sandbox::webhooks::Receiver;
 use sandbox::{in_system, until};
 use serde_json::{Value, json};
 
@@ -66,9 +67,15 @@ fn a_wrong_year_and_a_lost_clock_write_nothing_off_and_selling_goes_on() {
         let mut shop = ShopComputer::set_up("store").await;
         let balance = issue_gift_card(&shop.owner().await, "20").await;
         count_milk(&shop.owner().await, "10").await;
+        let receiver = Receiver::start();
+        let url = format!("http://{}/alarms", receiver.address);
+        let hook = [("name", "pager"), ("url", &url), ("events", "alarm.raised")];
+        shop.owner().await.submit("/deliveries/channel?kind=webhook", &hook).await;
 
         shop.start(Some("+365d"));
         shows(&shop.owner().await, "/api/v1/alarms", "clock_doubted").await;
+        let is_told = || receiver.calls().iter().any(|call| call.event["data"]["kind"] == "clock_doubted");
+        until("the webhook is called under the doubted time", async || is_told().then_some(())).await;
         offer_gift_card(&mut shop, &balance).await;
         shop.terminal().closed(1).await;
         shop.terminal().shows(" clock").await;
@@ -187,12 +194,15 @@ fn a_statement_keeps_the_days_of_what_a_restore_has_posted_again() {
         offer_gift_card(&mut shop, &balance).await;
         shows(&shop.owner().await, &balance, "\"balance\":\"49.00\"").await;
         let made_by = (Utc::now() + TimeDelta::minutes(1)).to_rfc3339_opts(chrono::SecondsFormat::Secs, true);
+        shop.start(Some("+2h"));
+        offer_gift_card(&mut shop, &balance).await;
+        shows(&shop.owner().await, &balance, "\"balance\":\"48.00\"").await;
         shop.stop();
 
         shop.command(&["restore", "copy"]).unwrap();
         shop.start(Some("+3d"));
         let owner = shop.owner().await;
-        shows(&owner, &balance, "\"balance\":\"49.00\"").await;
+        shows(&owner, &balance, "\"balance\":\"48.00\"").await;
         let statement = owner.json(&format!("{}&as_of={made_by}", balance.replace("balance?", "statement?"))).await;
         assert_eq!(statement["balance"], "49.00", "{statement}");
     });
@@ -291,7 +301,7 @@ fn a_cut_off_store_in_a_wrong_year_keeps_its_licence() {
         server.start().await;
         let mut till = server.keyboard(1).await;
         till.sell_milk().await;
-        till.shows("The date may be wrong").await;
+        till.shows("Check the date").await;
     });
 }
 

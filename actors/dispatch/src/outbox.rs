@@ -101,10 +101,18 @@ impl Delivery {
 
     /// Returns the statement that queues it.
     pub(crate) fn into_insert(self) -> RawSql {
-        let insert = "INSERT INTO delivery VALUES ($1, $2, $3, $4, $5, $6, 0, $2, '', $7)";
-        let delivery::Model { id, at_ms, channel, target, subject, body, event_id, .. } = self.into_row();
-        let values =
-            [id.into(), at_ms.into(), channel.into(), target.into(), subject.into(), body.into(), event_id.into()];
+        let insert = "INSERT INTO delivery VALUES ($1, $2, $3, $4, $5, $6, 0, $7, '', $8)";
+        let delivery::Model { id, at_ms, channel, target, subject, body, due_ms, event_id, .. } = self.into_row();
+        let values = [
+            id.into(),
+            at_ms.into(),
+            channel.into(),
+            target.into(),
+            subject.into(),
+            body.into(),
+            due_ms.into(),
+            event_id.into(),
+        ];
         db::sql(insert, values)
     }
 }

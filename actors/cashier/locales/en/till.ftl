@@ -875,6 +875,6 @@ ask-retender = Was receipt { $n } really paid by { $tender }? It is then returne
 ask-retender-other = No, it was receipt { $n }
 light-revoked = needs a new code
 light-clock = clock
-light-clock-in-doubt = date wrong?
+light-clock-in-doubt = wrong?
 date-day-first = DD.MM.YYYY
 date-month-first = MM.DD.YYYY

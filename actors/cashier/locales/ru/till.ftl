@@ -882,6 +882,6 @@ ask-retender = Чек { $n } на самом деле оплачен так: { $
 ask-retender-other = Нет, это чек { $n }
 light-revoked = нужен новый код
 light-clock = часы
-light-clock-in-doubt = дата верна?
+light-clock-in-doubt = верны?
 date-day-first = ДД.ММ.ГГГГ
 date-month-first = ММ.ДД.ГГГГ

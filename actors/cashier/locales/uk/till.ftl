@@ -884,6 +884,6 @@ ask-retender = Чек { $n } насправді оплачено так: { $tend
 ask-retender-other = Ні, це чек { $n }
 light-revoked = потрібен новий код
 light-clock = годинник
-light-clock-in-doubt = дата правильна?
+light-clock-in-doubt = точний?
 date-day-first = ДД.ММ.РРРР
 date-month-first = ММ.ДД.РРРР
