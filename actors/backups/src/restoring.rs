@@ -9,7 +9,7 @@ use anyhow::{Context, bail, ensure};
 use db::SelectExt;
 use db::database::Location;
 use migrations::shared::node_restore;
-use program::recovery::RESTORED_FILE;
+use program::recovery::{PARTNERS_FOLDER, RESTORED_FILE};
 use runtime::clock::{CLOCK_FILE, ClockGuard};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter};
 
@@ -46,7 +46,8 @@ pub(crate) async fn restore(
 ) -> anyhow::Result<RestoreSummary> {
     let backup = manifest::verify(from).await?;
     let part = part_for(machine, &backup).with_context(|| format!("{} cannot be restored here", from.display()))?;
-    let files = Vec::from_iter(backup.files.iter().filter_map(|file| Some(file.strip_prefix(&part).ok()?.to_owned())));
+    let files = backup.files.iter().filter_map(|file| Some(file.strip_prefix(&part).ok()?.to_owned()));
+    let files = Vec::from_iter(files.filter(|file| !is_taken_by_partner(machine, file)));
     if !part.as_os_str().is_empty() {
         require_same_history(machine, backup.at_ms).await?;
     }
@@ -97,6 +98,13 @@ pub(crate) async fn restore(
         spared_tills: spared.iter().map(|till| till.name.clone()).collect(),
         servers,
     })
+}
+
+/// A partner has read and removed such a file since the backup, or the server has. It must not come a second time.
+fn is_taken_by_partner(machine: &BackupMachine, file: &Path) -> bool {
+    let folders = machine.nodes.iter().map(|node| node.folder().join(PARTNERS_FOLDER));
+    let mut folders = folders.filter(|folder| machine.data.join(folder).is_dir());
+    folders.any(|folder| file.starts_with(folder)) && !machine.data.join(file).exists()
 }
 
 /// Lists the tills that stay as they are. Refuses the backup of another installation.

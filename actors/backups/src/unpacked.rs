@@ -98,6 +98,7 @@ pub async fn backup_times(
         let minute_ms = damaged.map_or(until_ms, |damaged| damaged.at_ms - damaged.at_ms.rem_euclid(MINUTE_MS));
         snapshots.retain(|snapshot| snapshot.at_ms < minute_ms);
     }
+    snapshots.dedup_by_key(|snapshot| snapshot.at_ms.div_euclid(MINUTE_MS));
     let clock = Clock::system();
     snapshots.iter().take(TIMES_LISTED_MAX).map(|snapshot| clock.local(snapshot.at_ms).naive_local()).collect()
 }
@@ -147,7 +148,7 @@ impl EncryptedBackupArgs {
         match UnpackedBackup::fetch(&place, key.clone(), until_ms, scratch).await {
             Err(error @ (RepositoryError::TooEarly | RepositoryError::ReplacedKey | RepositoryError::Damaged(_))) => {
                 let times = backup_times(&place, key, &error, until_ms).await;
-                anyhow::ensure!(!times.is_empty(), "{error}. This place has no earlier backup");
+                anyhow::ensure!(!times.is_empty(), "{error}. This place has no backup of an earlier minute");
                 let times = Vec::from_iter(times.iter().map(|time| time.format(TIME_FORMAT).to_string()));
                 anyhow::bail!("{error}. With --until you can choose among: {}", times.join(", "))
             }

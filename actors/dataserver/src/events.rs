@@ -3,6 +3,7 @@
 use messages::v1::catalogue::ITEMS;
 use program::events::{ChangedRows, Event, EventKind, RowsEvent};
 use serde::Serialize;
+use serde_json::{Value, json};
 
 /// Holds codes of items.
 #[derive(Serialize)]
@@ -22,6 +23,10 @@ impl Event for ItemsChanged {
 
     fn store(&self) -> Option<&str> {
         None
+    }
+
+    fn after_restore(&self) -> Option<Value> {
+        Some(json!(ItemsChanged { changed: [&self.changed[..], &self.removed[..]].concat(), removed: Vec::new() }))
     }
 }
 

@@ -45,7 +45,7 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     comes_back: &["changed-connections"],
     jumps: &[],
     loses: &["saved-reports", "new-connections"],
-    own_routes: &["/saved-reports", "/deliveries"],
+    own_routes: &["/saved-reports", "/deliveries", "/api/v1/channels"],
 };
 
 static TEXTS: LazyLock<Texts> = web::locales!("dispatch.ftl");

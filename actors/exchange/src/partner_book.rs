@@ -66,7 +66,7 @@ impl PartnerBook {
 
     /// A relative folder of a stored partner lies in this one.
     pub(crate) fn own_folder(&self) -> PathBuf {
-        self.folder.join("exchange")
+        self.folder.join(program::recovery::PARTNERS_FOLDER)
     }
 
     pub(crate) async fn stored(&self) -> Result<BTreeMap<String, Value>, DbErr> {

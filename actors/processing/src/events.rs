@@ -11,6 +11,7 @@ use program::feature::NodeContext;
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
 use serde::Serialize;
+use serde_json::{Value, json};
 
 use crate::ledger_writer::LedgerHandle;
 use crate::machine::book::{read, space};
@@ -37,6 +38,10 @@ impl Event for CustomersChanged {
 
     fn store(&self) -> Option<&str> {
         None
+    }
+
+    fn after_restore(&self) -> Option<Value> {
+        Some(json!(CustomersChanged { changed: [&self.changed[..], &self.removed[..]].concat(), removed: Vec::new() }))
     }
 }
 

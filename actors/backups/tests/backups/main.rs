@@ -7,10 +7,11 @@ use std::os::unix::fs::PermissionsExt;
 
 use backups::schedule::BackupSchedule;
 use domain::ids::TillId;
-use reqwest::StatusCode;
+use reqwest::{Method, StatusCode};
 use sandbox::process_shop::{ADMIN_PASSWORD, ProcessShop};
 use sandbox::program::Program;
 use sandbox::visitor::Visitor;
+use sandbox::webhooks::Receiver;
 use sandbox::{PATIENCE, eventually, in_system};
 use serde_json::{Value, json};
 
@@ -63,8 +64,29 @@ fn a_restore_keeps_revocations_skips_used_numbers_and_lists_what_is_lost() {
             request.bearer_auth(token).send().await.unwrap().status()
         };
         assert_eq!(try_token().await, StatusCode::OK);
+        let outgoing = shop.path("hq/exchange/books/out");
+        fs::create_dir_all(&outgoing).unwrap();
+        for file in ["taken.csv", "waiting.csv"] {
+            fs::write(outgoing.join(file), "1,2").unwrap();
+        }
+        let receiver = Receiver::start();
+        let url = format!("http://{}/site", receiver.address);
+        let hook = [("name", "site"), ("url", &url), ("events", "items.changed")];
+        admin.submit("/deliveries/channel?kind=webhook", &hook).await;
         shop.command("hq", &["backup", "copy"]).unwrap();
 
+        fs::remove_file(outgoing.join("taken.csv")).unwrap();
+        let put_tea = async |admin: &Visitor| {
+            let tea = json!({ "code": "TEA", "name": "Tea", "price": "1.00", "vat": "10" });
+            let request = admin.ask(Method::PUT, "/api/v1/items/TEA").header("Idempotency-Key", "tea");
+            request.json(&tea).send().await.unwrap().status()
+        };
+        assert_eq!(put_tea(&admin).await, StatusCode::OK);
+        let hears_of_tea = async |times: usize| {
+            let calls = || receiver.calls().into_iter().filter(|call| call.event.to_string().contains("TEA"));
+            eventually("the calls", PATIENCE, async || (calls().count() >= times).then_some(())).await;
+        };
+        hears_of_tea(1).await;
         let later_count = count_stock(&shop).await;
         let later_promotion = promote(&shop, "Later").await;
         admin.post("/users/tokens", &[("do", "revoke"), ("name", "old")]).await.unwrap();
@@ -76,6 +98,9 @@ fn a_restore_keeps_revocations_skips_used_numbers_and_lists_what_is_lost() {
         assert_ne!(count_stock(&shop).await, later_count);
         assert_ne!(promote(&shop, "Another").await, later_promotion);
         let admin = Visitor::sign_in(&shop.site(), "admin", ADMIN_PASSWORD).await.unwrap();
+        assert_eq!(put_tea(&admin).await, StatusCode::CONFLICT);
+        hears_of_tea(2).await;
+        assert!(outgoing.join("waiting.csv").exists() && !outgoing.join("taken.csv").exists());
         let lost = admin.page("/backups").await;
         assert!(lost.contains("intruder") && !lost.contains(&later_count), "{lost}");
         let redone = admin.page("/backups?node=head+office&outcome=redone").await;

@@ -5,12 +5,17 @@ mod datasets;
 use std::sync::Arc;
 
 use db::Executor;
+use db::trail::{self, Redo, TrailAction};
 use futures_util::future::BoxFuture;
 use sea_orm::{DatabaseTransaction, DbErr};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use strum::{IntoStaticStr, VariantArray};
 
 pub use self::datasets::{ChangedRows, RowsEvent, follow_dataset};
+use crate::feature::NodeContext;
+use crate::recovery::RedoOutcome;
+
+const REDO: &str = "retold_event";
 
 /// A webhook chooses among these. Their names are public, and never change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantArray)]
@@ -61,8 +66,15 @@ pub trait Event: Serialize + Sync {
 
     /// An event without a store concerns all of them, so a webhook that is bound to stores gets it too.
     fn store(&self) -> Option<&str>;
+
+    /// Returns the `data` to send if a restore goes back to before this event. It is for an event that names records
+    /// which a restore may take back without a change, as it does with what was imported.
+    fn after_restore(&self) -> Option<serde_json::Value> {
+        None
+    }
 }
 
+#[derive(Serialize, Deserialize)]
 pub struct EncodedEvent {
     pub store: Option<String>,
     pub data: serde_json::Value,
@@ -107,6 +119,13 @@ impl EventPublisher {
         let Some(queue) = self.queue_for(transaction, E::KIND).await? else { return Ok(()) };
         let encode =
             |event: &E| EncodedEvent { store: event.store().map(str::to_owned), data: serde_json::json!(event) };
+        for event in events {
+            if let Some(data) = event.after_restore() {
+                let event = EncodedEvent { store: event.store().map(str::to_owned), data };
+                let redo = Redo::step(REDO, &RetoldEvent { kind: E::KIND.name().to_owned(), event });
+                trail::write(transaction, &TrailAction::unlisted(redo.compressed())).await?;
+            }
+        }
         queue.queue(transaction, E::KIND, events.iter().map(encode).collect()).await
     }
 
@@ -114,4 +133,26 @@ impl EventPublisher {
         let Some(queue) = self.0.as_deref() else { return Ok(None) };
         Ok(queue.is_wanted(db, kind).await?.then_some(queue))
     }
+}
+
+/// The trail keeps this for [`Event::after_restore`].
+#[derive(Serialize, Deserialize)]
+struct RetoldEvent {
+    kind: String,
+    event: EncodedEvent,
+}
+
+pub(crate) fn take_part_in_restores(context: &NodeContext) {
+    let database = context.database.clone();
+    let events = context.events.clone();
+    context.restore_steps.redo(REDO, async move |retold: RetoldEvent| {
+        let kind = EventKind::VARIANTS.iter().copied().find(|kind| kind.name() == retold.kind);
+        let Some(kind) = kind else { return Ok(RedoOutcome::Lost) };
+        let transaction = database.begin().await?;
+        if let Some(queue) = events.queue_for(&transaction, kind).await? {
+            queue.queue(&transaction, kind, vec![retold.event]).await?;
+        }
+        transaction.commit().await?;
+        Ok(RedoOutcome::Done)
+    });
 }

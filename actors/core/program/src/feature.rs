@@ -139,6 +139,7 @@ impl NodeContext {
     ) -> anyhow::Result<(DownlinksHandle, Site)> {
         self.recoveries = features.iter().map(|feature| feature.recovery).collect();
         crate::idempotency::take_part_in_restores(self);
+        crate::events::take_part_in_restores(self);
         // It stops after the features, so that it writes their last actions.
         let trail = self.trail.clone();
         self.tree.group("trail", Strategy::OneForOne);

@@ -22,6 +22,8 @@ use crate::recovery::RedoOutcome;
 
 const REDO: &str = "request_key";
 const PURPOSE: &[&str] = &["kept answer"];
+/// It stands for the answer of a key that a restore has brought back.
+const LOST_ANSWER: &str = "";
 
 /// Does `work` within `transaction`, unless a request with this key has done it. Returns the id that the work gave.
 /// A restore must redo the work, because it brings the key back.
@@ -80,7 +82,7 @@ pub(crate) fn take_part_in_restores(context: &NodeContext) {
             claimed_ms: Set(used.claimed_ms),
             expires_ms: Set(used.expires_ms),
             subject: Set(used.subject),
-            answer: Set(None),
+            answer: Set(Some(LOST_ANSWER.to_owned())),
         };
         Entity::insert(row).on_conflict(db::keep_existing()).execute(&writer).await?;
         Ok(RedoOutcome::Done)
@@ -141,6 +143,9 @@ impl StoredAnswers {
         if !is_repeat(&earlier, request) {
             return Ok(KeyState::Taken);
         }
+        if earlier.answer.as_deref() == Some(LOST_ANSWER) {
+            return Ok(KeyState::AnswerLost);
+        }
         let answer = earlier.answer.and_then(|sealed| SealingKey::of_secret(&request.key).open(PURPOSE, &sealed));
         let age = Duration::from_millis(self.clock.now_ms().abs_diff(earlier.claimed_ms));
         Ok(answer.map_or(KeyState::Unanswered { age }, KeyState::Answered))
@@ -154,9 +159,7 @@ impl StoredAnswers {
         let sealed = SealingKey::of_secret(&request.key).seal(PURPOSE, &answer);
         let transaction = self.database.begin().await?;
         set(&transaction, request, Column::Answer, sealed.into()).await?;
-        if request.outlives_restores {
-            note_in_trail(&transaction, &self.clock, request, None).await?;
-        }
+        note_in_trail(&transaction, &self.clock, request, None).await?;
         transaction.commit().await
     }
 }

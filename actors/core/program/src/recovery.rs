@@ -26,6 +26,8 @@ use web::routes::{AcceptedRequest, RequestObserver};
 
 /// In a server's folder, this file tells the next start that the database was restored.
 pub const RESTORED_FILE: &str = "RESTORED";
+/// In a server's folder, this one has the files that it exchanges with partners.
+pub const PARTNERS_FOLDER: &str = "exchange";
 /// Actions that wait while the database takes no writes.
 const WAITING_MAX: usize = 50_000;
 /// Actions are gathered for this long, so that a rush of them costs few commits.

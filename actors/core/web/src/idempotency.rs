@@ -55,6 +55,8 @@ pub enum KeyState {
         age: Duration,
     },
     Answered(KeptAnswer),
+    /// The first request was carried out before a restore, which has not brought its answer back.
+    AnswerLost,
 }
 
 /// Keeps keys and answers where all processes of a node find them, also after a restart.

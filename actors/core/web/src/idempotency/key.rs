@@ -1,6 +1,5 @@
 //! The key of a request, and what tells a repeat from another request with the same key.
 
-use actix_web::http::Method;
 use std::future::{Ready, ready};
 
 use actix_web::dev::Payload;
@@ -49,8 +48,6 @@ pub struct KeyedRequest {
     /// It is the digest of the address and the body.
     pub fingerprint: Uuid,
     pub kept_for: TimeDelta,
-    /// A program may repeat its `POST` after a restore, which has often done the first one again.
-    pub outlives_restores: bool,
 }
 
 /// Keys that a release has stored were made like this, so it cannot change.
@@ -78,21 +75,14 @@ impl KeyedRequest {
         body: &BodyStart,
     ) -> KeyedRequest {
         let id = digest(scope, key.0.as_bytes());
-        let outlives_restores = request.method() == Method::POST;
-        KeyedRequest { key: key.0, id, fingerprint: fingerprint(request, body), kept_for: KEYS_KEPT, outlives_restores }
+        KeyedRequest { key: key.0, id, fingerprint: fingerprint(request, body), kept_for: KEYS_KEPT }
     }
 
     /// Somebody may go back and send the same form with other values, so these belong to the key.
     pub(super) fn of_form(scope: &str, form_id: &str, request: &HttpRequest, body: &BodyStart) -> KeyedRequest {
         let fingerprint = fingerprint(request, body);
         let key = format!("{form_id} {fingerprint}");
-        KeyedRequest {
-            id: digest(scope, key.as_bytes()),
-            key,
-            fingerprint,
-            kept_for: FORMS_KEPT,
-            outlives_restores: false,
-        }
+        KeyedRequest { id: digest(scope, key.as_bytes()), key, fingerprint, kept_for: FORMS_KEPT }
     }
 }
 

@@ -109,6 +109,7 @@ async fn run_once(
         Ok(KeyState::Claimed) => {}
         Ok(KeyState::Answered(answer)) => return Ok(request.into_response(replayed(answer))),
         Ok(KeyState::Taken) => return Ok(refuse(request, HttpError::key_taken())),
+        Ok(KeyState::AnswerLost) => return Ok(refuse(request, HttpError::unanswered())),
         Ok(KeyState::Unanswered { .. }) if request.method() == Method::POST => {
             return Ok(refuse(request, HttpError::unanswered()));
         }
