@@ -28,6 +28,7 @@ fn the_reason_for_a_refusal_stands_under_its_field() {
             ("/price-documents/0", "name=Winter picked.goods=MILK picked.price=x", "picked.price", "is not an amount"),
             ("/exchange/partner?kind=poslog", "name=erp to=out certificate=abc", "certificate", "whole certificate"),
             ("/deliveries/channel", "sender=a@example.com server=a/b security=tls", "server", "only its name"),
+            ("/accounts", "do=add name=Regular phone=none", "phone", "digits"),
             ("/accounts", "do=add name=Regular birthday=soon", "birthday", "irthday"),
         ] {
             let pairs = typed.split(' ').filter_map(|pair| pair.split_once('=')).chain([("do", "save")]);

@@ -151,7 +151,8 @@ impl OrderCatalogue {
     }
 }
 
-async fn priced_items(
+/// Returns the items by their codes, with the prices that they have at the store.
+pub(crate) async fn priced_items(
     db: &dyn Executor,
     store: &StoreId,
     now: DateTime<FixedOffset>,

@@ -200,8 +200,9 @@ fn fold(ports: &dyn DevicePorts, kind: DeviceKind, form: &mut FormState) -> Devi
 
     let line = form.value(&kind.field("line"));
     let way = ways.iter().find(|way| way.value == line).map_or("", |way| way.label.as_str());
-    let is_wired = [NETWORK, CABLE].contains(&line);
-    let summary = if is_wired { format!("{way}, {}", form.value(&kind.field("address"))) } else { way.to_owned() };
+    let address = form.value(&kind.field("address"));
+    let is_wired = [NETWORK, CABLE].contains(&line) && !address.is_empty();
+    let summary = if is_wired { format!("{way}, {address}") } else { way.to_owned() };
 
     let hint = if kind == DeviceKind::Printer { "device-printer-hint" } else { "device-address-hint" };
     let speeds = SPEEDS.map(|speed| choice(speed, speed.replace("&frame=", ", ").to_uppercase()));

@@ -91,6 +91,12 @@ struct StoreFields {
     #[schemars(with = "Option<DayEnd>")]
     day_end_hour: SentValue<Option<DayEnd>>,
     is_closed: bool,
+    /// It is ignored, so that the answer to a GET can be sent back.
+    #[serde(rename = "code")]
+    _code: Option<String>,
+    /// These are ignored too.
+    #[serde(rename = "tills")]
+    _tills: Vec<Value>,
 }
 
 /// A field that is left out becomes empty.
@@ -138,8 +144,9 @@ async fn put_store(
     let stored_day_end = known.as_ref().ok().and_then(|store| store.day_end_hour);
     let known = known.map(|store| store.code);
     let code = known.or_else(|_| joining::new_store_code(&subject.store)).map_err(|error| refusal(&page, error))?;
-    let StoreFields { name, address, phone, tax_number, country, language, zone, product, day_end_hour, is_closed } =
-        fields;
+    let StoreFields {
+        name, address, phone, tax_number, country, language, zone, product, day_end_hour, is_closed, ..
+    } = fields;
     let store = StoreRecord {
         code,
         name,

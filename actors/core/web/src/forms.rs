@@ -181,6 +181,10 @@ impl Field {
         self
     }
 
+    pub fn is_fixed(&self) -> bool {
+        self.fixed
+    }
+
     /// Make it read-only. It is still submitted.
     pub fn fixed(mut self, is_fixed: bool) -> Field {
         self.fixed = is_fixed;

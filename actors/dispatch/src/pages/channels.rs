@@ -80,7 +80,9 @@ impl ChannelKind {
             }
             ChannelKind::Webhook => vec![
                 field("name", FieldKind::Text).fixed(!is_new),
-                Field::new("title", l10n.tr("record-title"), FieldKind::Text).optional(),
+                Field::new("title", l10n.tr("record-title"), FieldKind::Text)
+                    .optional()
+                    .aside(l10n.tr("form-optional")),
                 field("url", FieldKind::Text),
                 field("events", FieldKind::Words(event_choices(l10n))),
                 stores.folded(l10n.tr("channel-more")),

@@ -43,6 +43,8 @@ fn a_webhook_hears_of_changed_and_removed_items_of_published_prices_and_of_custo
             "{}",
             call.event
         );
+        assert_eq!(owner.json(&format!("/api/accounts/owners/{id}")).await["name"], "Vera");
+        assert_eq!(owner.json("/api/v1/prices/MILK?store=S1").await["price"], "80.00");
         shop.close().await;
         receiver.stop().await;
     });

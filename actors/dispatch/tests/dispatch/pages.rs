@@ -142,6 +142,9 @@ fn a_webhook_is_renamed_and_archived_by_rest_and_gets_nothing_meanwhile() {
         assert!(owner.try_send_json(Method::POST, "/api/v1/channels", &new).await.is_err(), "its name is taken");
         let secret = between(&owner.page(HOOK).await, "whsec_", "<").to_owned();
 
+        let mut other_name = hook.clone();
+        other_name["name"] = json!("other");
+        assert!(owner.try_send_json(Method::PUT, "/api/v1/channels/webhook-bi", &other_name).await.is_err());
         hook["title"] = json!("Sales board");
         hook["archived"] = json!(true);
         owner.send_json(Method::PUT, "/api/v1/channels/webhook-bi", &hook).await;

@@ -93,7 +93,8 @@ impl RecordBook for Exchange {
         let format = format_of(page, subject)?;
         let stored = subject.stored();
         let name = Field::new("name", page.tr("input-name"), FieldKind::Text).help(page.tr("input-name-help"));
-        let title = Field::new("title", page.tr("record-title"), FieldKind::Text).optional();
+        let title =
+            Field::new("title", page.tr("record-title"), FieldKind::Text).optional().aside(page.tr("form-optional"));
         let mut fields = vec![name.fixed(subject.before.is_some()), title];
         let mut values = json!({ "name": subject.before.map(|before| &before.id), "title": stored["title"] });
         for (group_index, group) in inputs::of_format(format).iter().enumerate() {

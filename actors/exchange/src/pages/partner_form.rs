@@ -89,6 +89,11 @@ fn each_word(typed: &str, parse: fn(&str) -> Result<Value, ValidationError>) -> 
     typed.split([',', ';', ' ']).filter(|word| !word.is_empty()).map(parse).collect()
 }
 
+/// A space parts two times, except in "11:30 pm".
+fn without_gap_before_half(typed: &str) -> String {
+    typed.to_lowercase().replace(" a", "a").replace(" p", "p")
+}
+
 fn time_of_day(typed: &str) -> Result<Value, ValidationError> {
     read_time(typed)
         .map(|time| json!(time))
@@ -217,7 +222,7 @@ impl PartnerInput {
             }
             PartnerInputKind::OptionalFlag => (text == "true").into(),
             PartnerInputKind::TaxRate => json!(sheets::cell::vat(text)?),
-            PartnerInputKind::Times => each_word(text, time_of_day)?,
+            PartnerInputKind::Times => each_word(&without_gap_before_half(text), time_of_day)?,
             PartnerInputKind::IpAddresses => each_word(text, ip_address)?,
             PartnerInputKind::Stores => {
                 entries.iter().map(|store| around.store_code(text_of(store))).collect::<Result<_, _>>()?

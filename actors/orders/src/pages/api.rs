@@ -3,7 +3,7 @@
 use actix_web::web::{Path, Query};
 use chrono::{DateTime, FixedOffset};
 use domain::customer_order::{CustomerOrder, CustomerOrderSummary, CustomerOrderView, OrderEntryKind};
-use domain::money::Money;
+use domain::money::{Money, Price};
 use domain::quantity::Quantity;
 use messages::v1::stock::ReservationFilter;
 use schemars::JsonSchema;
@@ -21,7 +21,7 @@ use super::{OrdersPage, chosen_store, refusal, visible_order};
 use crate::book::{OrderBook, OrderBookError};
 use crate::changes::{OutsidePayment, request_id};
 use crate::invoices::{self, CustomerInvoice, InvoiceRequest};
-use crate::pricing::OrderRequest;
+use crate::pricing::{OrderRequest, priced_items};
 use crate::records::{self, OrderFilter, OrderStage};
 use crate::reservations;
 use crate::rights::{IssueInvoices, KeepOrders, RefundOrders, ViewOrders};
@@ -32,10 +32,11 @@ const ORDER: &str = "/api/v1/customer-orders/{id}";
 const DEPOSITS: &str = "/api/v1/customer-orders/{id}/deposits";
 const REFUNDS: &str = "/api/v1/customer-orders/{id}/refunds";
 const CANCEL: &str = "/api/v1/customer-orders/{id}/cancel";
+const PRICE: &str = "/api/v1/prices/{item}";
 const INVOICES: &str = "/api/v1/invoices";
 const PAGE_ROWS: usize = 200;
 
-pub(super) fn routes() -> [GuardedRoute; 10] {
+pub(super) fn routes() -> [GuardedRoute; 11] {
     [
         get(ORDERS, Some(ViewOrders), list, "List customers' orders, newest first."),
         post(ORDERS, Some(KeepOrders), place, "Place a quote, an order or a layaway."),
@@ -46,6 +47,8 @@ pub(super) fn routes() -> [GuardedRoute; 10] {
         post(DEPOSITS, Some(KeepOrders), deposit, "Enter a deposit that was paid outside the tills."),
         post(REFUNDS, Some(RefundOrders), refund, "Enter a deposit that was paid back outside the tills."),
         post(CANCEL, Some(KeepOrders), cancel, "Cancel an order, and free its goods."),
+        get(PRICE, Some(ViewOrders), price, "Read the retail price that an item has at a store now.")
+            .documented(|operation| operation.status("422", "The store is missing or unknown.")),
         get(INVOICES, Some(ViewOrders), list_invoices, "List invoices and credit notes, newest first.")
             .documented(|operation| operation.note("The PDF of each is at /invoices/{number}.")),
         post(INVOICES, Some(IssueInvoices), issue_invoice, "Issue the invoice of a receipt, or correct its details."),
@@ -196,7 +199,7 @@ async fn enter(
 
 #[derive(Default, Deserialize, JsonSchema)]
 #[serde(default)]
-struct ReservationsQuery {
+struct StoreQuery {
     /// It may be left out if there is only one store.
     store: String,
 }
@@ -215,13 +218,42 @@ struct ReservedItem {
     quantity: Quantity,
 }
 
-async fn reserved(page: Page<ViewOrders, OrderBook>, query: Query<ReservationsQuery>) -> JsonResult<ReservedGoods> {
+async fn reserved(page: Page<ViewOrders, OrderBook>, query: Query<StoreQuery>) -> JsonResult<ReservedGoods> {
     let page = &page.erase_right();
     let store = chosen_store(page, &query.store).map_err(|invalid| refusal(page, invalid.into()))?;
     let filter = ReservationFilter { store: Some(store.as_str()), items: None };
     let found = reservations::list(&page.database.reader, filter).await.map_err(HttpError::internal)?;
     let items = found.into_iter().map(|reserved| ReservedItem { item: reserved.item, quantity: reserved.quantity });
     Ok(JsonResponse::ok(&ReservedGoods { store: store.to_string(), reservations: items.collect() }))
+}
+
+#[derive(Deserialize, JsonSchema)]
+struct ItemPath {
+    /// It is the item's code.
+    item: String,
+}
+
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct PriceInForce {
+    store: String,
+    item: String,
+    name: String,
+    /// It is before any promotion.
+    price: Price,
+}
+
+async fn price(
+    page: Page<ViewOrders, OrderBook>,
+    path: Path<ItemPath>,
+    query: Query<StoreQuery>,
+) -> JsonResult<PriceInForce> {
+    let page = &page.erase_right();
+    let store = chosen_store(page, &query.store).map_err(|invalid| refusal(page, invalid.into()))?;
+    let code = path.item.replace('\0', "");
+    let found = priced_items(&page.database.reader, &store, page.now_at(store.as_str()), vec![&code]).await;
+    let item = found.map_err(HttpError::internal)?.remove(&code).ok_or_else(HttpError::no_such_page)?;
+    Ok(JsonResponse::ok(&PriceInForce { store: store.to_string(), item: code, name: item.name, price: item.price }))
 }
 
 #[derive(Default, Deserialize, JsonSchema)]

@@ -3,12 +3,15 @@
 use actix_web::web::Query;
 use db::json::to_json;
 use domain::customer_order::{CustomerOrder, CustomerOrderKind, OrderCustomer};
+use domain::loyalty::phone;
 use domain::quantity::Quantity;
 use domain::validation::ValidationError;
 use domain::validation_error;
+use domain::{mail, require};
 use serde::Deserialize;
 use serde_json::json;
 use sheets::cell;
+use sheets::excerpt;
 use uuid::Uuid;
 use web::body::FormBody;
 use web::forms::lenient::{Lenient, filled_rows};
@@ -73,6 +76,13 @@ pub(super) fn id_of(page: &OrdersPage, form: &Lenient<CustomerOrderForm>) -> Uui
 impl CustomerOrderForm {
     /// People may order what the store lacks. The order's page then says so.
     pub(super) fn to_request(&self, page: &OrdersPage) -> Result<OrderRequest, ValidationError> {
+        require!(self.phone.is_empty() || phone::is_dialable(&self.phone), "phone", "bad-phone");
+        require!(
+            self.email.is_empty() || mail::is_address(&self.email),
+            "email",
+            "bad-email",
+            given = excerpt(&self.email)
+        );
         let decimals = page.l10n.decimal_mark();
         let mut lines = Vec::with_capacity(self.lines.len());
         for (place, row) in (1_usize..).zip(&self.lines) {

@@ -4,6 +4,7 @@ use anyhow::Context;
 use domain::ids::OperatorNumber;
 use domain::tender::Wallet;
 use program::hq_location::HqLocation;
+use sheets::cell::DateOrder;
 
 use super::book::{change, change_noted};
 use super::{NewCustomerArgs, OfWallet, RequesterArgs};
@@ -26,7 +27,11 @@ pub(super) async fn add(new: NewCustomerArgs) -> anyhow::Result<()> {
         wallets.push(new_wallet(Wallet::Credit, MONEY_ASSET, amount(limit)?));
     }
 
-    let birthday = new.birthday.as_deref().map(|text| birthday(text).ok_or(ChangeError::Birthday)).transpose()?;
+    let birthday = new
+        .birthday
+        .as_deref()
+        .map(|text| birthday(text, DateOrder::Unknown).or(Err(ChangeError::Birthday)))
+        .transpose()?;
     let numbers = new.card.into_iter().chain(new.phone).collect();
     let customer = changes::NewCustomer { name: new.name, numbers, birthday, brought_by: new.brought_by, wallets };
     let owner = change(&new.at, |root, now| changes::open(root, customer, now)).await?;

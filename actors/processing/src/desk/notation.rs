@@ -1,4 +1,4 @@
-//! How the business's country writes the currency of wallets and the phones of customers.
+//! How the business's country writes the currency of wallets, and the phones and birthdays of customers.
 //!
 //! Every wallet of money has the asset [`MONEY_ASSET`], whatever the currency. That number is part of the stored names of
 //! accounts, and tills of every release use it. So it means "the chain's money", and only its name follows the business.
@@ -9,6 +9,7 @@ use domain::tender::Wallet;
 use messages::v1::business::Directory;
 use program::directory::read_business;
 use program::hq_location::HqLocation;
+use sheets::cell::DateOrder;
 use web::texts::Localizer;
 
 use super::words::{MONEY_ASSET, wallet_of, wallet_word};
@@ -23,6 +24,7 @@ const FIRST_CURRENCY: &str = "RUB";
 pub struct Notation {
     currency: Option<&'static Currency>,
     phone: Option<&'static PhoneFormat>,
+    pub date_order: DateOrder,
 }
 
 /// Somebody named a currency in which the business does not trade.
@@ -42,6 +44,7 @@ impl Notation {
         Notation {
             currency: directory.currency(),
             phone: directory.country().and_then(|country| country.phone.as_ref()),
+            date_order: DateOrder::of_country(directory.country().map(|country| &country.formats)),
         }
     }
 

@@ -1,9 +1,11 @@
 //! Parsing and formatting of account names, amounts and dates for pages, commands and the REST API.
 
+use chrono::Datelike;
 use chrono::{DateTime, NaiveDate};
 use domain::limits::AMOUNT_MAX;
 use domain::money::Money;
 use domain::tender::Wallet;
+use domain::validation::ValidationError;
 use domain::word::word_of;
 use runtime::clock::{Clock, SkippedTime};
 use serde::Serialize;
@@ -20,6 +22,9 @@ pub const MONEY_ASSET: u32 = 643;
 pub const WALLETS: [Wallet; 5] = [Wallet::Points, Wallet::Gift, Wallet::Prepaid, Wallet::Credit, Wallet::Stamps];
 /// Longest text of an amount: twelve digits, a point, two decimals.
 const AMOUNT_CHARS_MAX: usize = 16;
+
+/// It has every birthday.
+const LEAP_YEAR: i32 = 2024;
 
 pub fn wallet_word(wallet: Wallet) -> &'static str {
     word_of(&wallet)
@@ -129,13 +134,20 @@ pub fn moment(text: &str, clock: &Clock) -> Result<(i64, Day), BadMoment> {
     Ok((clock.instant_from(clock.day_rule().start_of(next_day)).timestamp_millis() - 1, day_of(day)))
 }
 
-/// Month and day, as "02-29".
-pub fn birthday(text: &str) -> Option<(u32, u32)> {
-    let (month, day) = text.split_once('-')?;
-    let month = month.parse().ok()?;
-    let day = day.parse().ok()?;
-    // A leap year has every day.
-    NaiveDate::from_ymd_opt(2024, month, day).map(|_| (month, day))
+/// Reads month and day from "02-29", or from a date with or without its year, such as "29 Feb" or "29/02/1980".
+pub fn birthday(text: &str, order: DateOrder) -> Result<(u32, u32), ValidationError> {
+    let without_year =
+        |refusal| sheets::cell::date(&format!("{}.{LEAP_YEAR}", text.trim_end_matches('.')), order).or(Err(refusal));
+    let month_first = text
+        .split_once('-')
+        .and_then(|(month, day)| NaiveDate::from_ymd_opt(LEAP_YEAR, month.parse().ok()?, day.parse().ok()?));
+    let date = month_first.map_or_else(|| sheets::cell::date(text, order).or_else(without_year), Ok)?;
+    Ok((date.month(), date.day()))
+}
+
+/// Writes a birthday for people, so that nobody takes its month for its day.
+pub fn shown_birthday(l10n: &Localizer, (month, day): (u32, u32)) -> String {
+    NaiveDate::from_ymd_opt(LEAP_YEAR, month, day).map(|date| l10n.short_day(date)).unwrap_or_default()
 }
 
 pub fn birthday_text((month, day): (u32, u32)) -> String {
@@ -168,6 +180,19 @@ pub fn as_sentence(error: impl std::fmt::Display) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_birthday_is_read_as_the_country_writes_it_and_as_files_have_it() {
+        for typed in ["04-03", "3 Apr", "April 3", "03.04", "3.4.", "03/04", "03/04/1980", "1980-04-03", "3 апреля"]
+        {
+            assert_eq!(birthday(typed, DateOrder::DayFirst).ok(), Some((4, 3)), "{typed}");
+        }
+        assert_eq!(birthday("04/03", DateOrder::MonthFirst).ok(), Some((4, 3)));
+        assert_eq!(birthday("03.04", DateOrder::MonthFirst).ok(), Some((4, 3)));
+        for typed in ["03/04", "03/04/1980", "31/02/1980", "30 Feb", "soon"] {
+            assert!(birthday(typed, DateOrder::Unknown).is_err(), "{typed}");
+        }
+    }
 
     #[test]
     fn the_lists_of_the_ledger_have_their_texts() {

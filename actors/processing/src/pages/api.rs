@@ -48,6 +48,7 @@ pub(super) fn routes() -> Vec<GuardedRoute> {
         get("/api/accounts/openapi.json", view, openapi, "This description.")
             .documented(|operation| operation.status("200", "This description.")),
         get("/api/accounts/customers/{number}", view, customer, "A customer with cards and wallets."),
+        get("/api/accounts/owners/{owner}", view, owner, "The customer whom a webhook has named."),
         get("/api/accounts/customers/{number}/balance", view, balance, "One wallet."),
         get("/api/accounts/customers/{number}/statement", view, statement, "Movements of a wallet, newest first."),
     ];
@@ -71,6 +72,12 @@ pub(super) struct CustomerPath {
     /// A card, a phone or a gift card.
     #[schemars(length(max = NUMBER_BYTES_MAX))]
     pub(super) number: String,
+}
+
+#[derive(Deserialize, JsonSchema)]
+struct OwnerPath {
+    /// It is the customer's `owner`.
+    owner: u64,
 }
 
 /// The fields are read as texts, so that a mistake is refused with a code of this API.
@@ -103,26 +110,40 @@ struct FoundCustomer {
     notation: Notation,
 }
 
-fn read_customer(root: &Root, notation: Notation, number: &str, now: InputTime) -> Option<FoundCustomer> {
-    let customer = root.owner_of_number(number)?.clone();
+fn read_customer(root: &Root, notation: Notation, customer: &Customer, now: InputTime) -> FoundCustomer {
     let today = now.moment.day;
-    Some(FoundCustomer {
+    FoundCustomer {
         wallets: root.wallets_now(customer.owner, today),
-        customer,
+        customer: customer.clone(),
         today,
         names: StoreNames::of(root),
         notation,
-    })
+    }
 }
 
 async fn find_customer(page: &Page<ViewAccounts, AccountsState>, number: String) -> Result<FoundCustomer, ApiError> {
     let notation = Notation::of(&page.site.directory());
-    let found = page.root.ask(Vec::new(), move |root, now| read_customer(root, notation, &number, now)).await?;
+    let found = page
+        .root
+        .ask(Vec::new(), move |root, now| Some(read_customer(root, notation, root.owner_of_number(&number)?, now)))
+        .await?;
     found.ok_or_else(|| ApiErrorKind::UnknownCard.into())
 }
 
 async fn customer(page: Page<ViewAccounts, AccountsState>, path: Path<CustomerPath>) -> ApiResult<CustomerResponse> {
     let found = find_customer(&page, path.into_inner().number).await?;
+    Ok(JsonResponse::ok(&CustomerResponse::new(found)))
+}
+
+async fn owner(page: Page<ViewAccounts, AccountsState>, path: Path<OwnerPath>) -> ApiResult<CustomerResponse> {
+    let notation = Notation::of(&page.site.directory());
+    let owner = path.owner;
+    // The number of a gift card is as good as its money, and owners are easy to guess.
+    let is_shown = |customer: &&Customer| !customer.is_gift_card() && !customer.closed && customer.forward.is_none();
+    let found = page.root.ask(Vec::new(), move |root, now| {
+        Some(read_customer(root, notation, root.customer(owner).filter(is_shown)?, now))
+    });
+    let found = found.await?.ok_or(ApiErrorKind::UnknownCard)?;
     Ok(JsonResponse::ok(&CustomerResponse::new(found)))
 }
 

@@ -3,6 +3,7 @@
 use domain::ids::OperatorNumber;
 use domain::money::Money;
 use serde::Deserialize;
+use sheets::cell::DateOrder;
 use sheets::cell::plain_amount;
 use web::forms::lenient::Lenient;
 use web::forms::stale::is_stamped;
@@ -16,8 +17,8 @@ use crate::desk::changes::{ChangeError, account_of, add_card, adjusted, name_of,
 use crate::desk::notation::Notation;
 use crate::desk::tables::numbered;
 use crate::desk::words::{
-    MONEY_ASSET, WALLETS, amount, birthday, birthday_text, card_word, decimal, new_operation, operation_of,
-    operation_text, signed_amount, wallet_key, wallet_named, wallet_of_key, wallet_word,
+    MONEY_ASSET, WALLETS, amount, birthday, card_word, decimal, new_operation, operation_of, operation_text,
+    shown_birthday, signed_amount, wallet_key, wallet_named, wallet_of_key, wallet_word,
 };
 use crate::machine::InputTime;
 use crate::machine::customer::{Card, CardState, Customer, CustomerWallet};
@@ -121,7 +122,7 @@ fn card_form(l10n: &Localizer, customer: &Customer, path: &str) -> Form {
 }
 
 fn name_form(l10n: &Localizer, customer: &Customer, path: &str) -> Form {
-    let born = customer.birthday.map(birthday_text).unwrap_or_default();
+    let born = customer.birthday.map(|born| shown_birthday(l10n, born)).unwrap_or_default();
     Form::post(l10n.tr("customer-rename"), path, vec![action_button(l10n, "rename", "save")]).guarded().fields(vec![
         field(l10n, "name", "field-name", FieldKind::Text).with(&customer.name),
         field(l10n, "birthday", "field-birthday", FieldKind::Text).optional().with(born),
@@ -263,7 +264,7 @@ pub(super) fn apply(
     match action {
         CustomerAction::Block => root.update_customer(owner, |customer| customer.blocked = true)?,
         CustomerAction::Unblock => root.update_customer(owner, |customer| customer.blocked = false)?,
-        CustomerAction::Rename => rename(root, owner, sent)?,
+        CustomerAction::Rename => rename(root, owner, sent, notation.date_order)?,
         CustomerAction::AddCard => {
             add_card(root, owner, Card { day_max: day_max(sent)?, ..Card::new(number.to_owned()) })?
         }
@@ -319,9 +320,9 @@ fn require_own_card(root: &Root, owner: u64, number: &str) -> Result<(), PeopleE
     }
 }
 
-fn rename(root: &mut Root, owner: u64, sent: &Lenient<CustomerForm>) -> Result<(), ChangeError> {
+fn rename(root: &mut Root, owner: u64, sent: &Lenient<CustomerForm>, order: DateOrder) -> Result<(), ChangeError> {
     let name = name_of(&sent.name)?;
-    let born = sent.birthday.as_deref().map(|text| birthday(text).ok_or(ChangeError::Birthday)).transpose()?;
+    let born = sent.birthday.as_deref().map(|text| birthday(text, order).or(Err(ChangeError::Birthday))).transpose()?;
     root.update_customer(owner, |customer| {
         customer.name = name;
         // Only a form that showed the birthday can clear it.

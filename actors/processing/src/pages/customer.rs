@@ -23,7 +23,7 @@ use super::{
 };
 use crate::desk::notation::Notation;
 use crate::desk::tables::{self, StoreNames, numbered};
-use crate::desk::words::{BadMoment, MONEY_ASSET, birthday_text, moment, operation_of, wallet_of_key, wallet_word};
+use crate::desk::words::{BadMoment, MONEY_ASSET, moment, operation_of, shown_birthday, wallet_of_key, wallet_word};
 use crate::machine::customer::Customer;
 use crate::machine::root::views::WalletNow;
 use crate::rights::ChangeAccounts;
@@ -211,7 +211,7 @@ fn facts(l10n: &Localizer, directory: &Directory, view: &CustomerView, tier: Opt
         ("fact-state", Some(tables::state_text(l10n, customer))),
         ("fact-tier", tier),
         ("fact-brought-by", brought_by),
-        ("fact-birthday", customer.birthday.map(birthday_text)),
+        ("fact-birthday", customer.birthday.map(|born| shown_birthday(l10n, born))),
         ("fact-home", home),
         ("fact-tax-certificate", customer.tax_certificate.clone()),
     ];

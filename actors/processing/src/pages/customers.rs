@@ -1,5 +1,6 @@
 //! All customers: a search, sums of their money and points, and a form for a new one.
 
+use domain::loyalty::phone;
 use std::collections::BTreeMap;
 
 use actix_web::web::Query;
@@ -190,7 +191,10 @@ pub(super) struct NewCustomerForm {
     prepaid: String,
 }
 
-fn parse_customer(sent: &NewCustomerForm) -> Result<NewCustomer, ChangeError> {
+fn parse_customer(sent: &NewCustomerForm, notation: Notation) -> Result<NewCustomer, ChangeError> {
+    if filled(&sent.phone).is_some_and(|number| !phone::is_dialable(number)) {
+        return Err(ChangeError::Phone);
+    }
     let new_wallet = |wallet, asset| CustomerWallet { wallet, asset, limit: 0 };
     let mut wallets = Vec::new();
     if sent.points == "true" {
@@ -203,7 +207,9 @@ fn parse_customer(sent: &NewCustomerForm) -> Result<NewCustomer, ChangeError> {
     Ok(NewCustomer {
         name: sent.name.clone(),
         numbers: filled(&sent.card).into_iter().chain(filled(&sent.phone)).map(str::to_owned).collect(),
-        birthday: filled(&sent.birthday).map(|text| birthday(text).ok_or(ChangeError::Birthday)).transpose()?,
+        birthday: filled(&sent.birthday)
+            .map(|text| birthday(text, notation.date_order).or(Err(ChangeError::Birthday)))
+            .transpose()?,
         brought_by: filled(&sent.brought_by).map(str::to_owned),
         wallets,
     })
@@ -213,7 +219,7 @@ pub(super) async fn add(
     page: Page<ChangeAccounts, AccountsState>,
     FormBody(sent): FormBody<Lenient<NewCustomerForm>>,
 ) -> HttpResult {
-    let opened = match parse_customer(&sent) {
+    let opened = match parse_customer(&sent, Notation::of(&page.site.directory())) {
         Ok(wanted) => change(&page, Vec::new(), move |root, now| open(root, wanted, now)).await,
         Err(error) => Err(rule_refusal(&page.l10n, &error)),
     };

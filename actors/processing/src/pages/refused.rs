@@ -121,6 +121,7 @@ impl LocalizedReason for ChangeError {
         match self {
             ChangeError::Name => "name",
             ChangeError::Birthday => "birthday",
+            ChangeError::Phone => "phone",
             ChangeError::Asset => "asset",
             ChangeError::Amount(_) => "amount",
             ChangeError::People(PeopleError::BadCertificate) => "tax_certificate",
@@ -139,6 +140,7 @@ impl LocalizedReason for ChangeError {
             ChangeError::Amount(error) => error.message(l10n),
             ChangeError::Name => at_most(l10n, "refused-name", NAME_BYTES_MAX),
             ChangeError::Birthday => l10n.tr("refused-birthday"),
+            ChangeError::Phone => web::forms::as_sentence(&l10n.tr("bad-phone")),
             ChangeError::Currency(other) => l10n.tr_with(
                 "refused-currency",
                 [("given", other.given.as_str().into()), ("currency", other.currency.into())],

@@ -12,7 +12,6 @@ column-email = Email for orders
 column-address = Address
 column-payment-days = Days from invoice to payment
 help-payment-days = If it is empty, invoices are due at once, and the home page does not remind you of them.
-bad-email = “{ $given }” is not one email address
 offers = Suppliers of this item
 offers-note = An order or a goods receipt takes the agreed price of its supplier. Deliveries add to this list by themselves.
 offers-of-supplier = Items and prices

@@ -104,7 +104,8 @@ async fn draw(context: &StockContext, query: &SupplierQuery) -> PageResult {
         documents.links.extend(context.page.link("debts-account", debts::address(&supplier.id)));
         let mut sections = vec![documents, offers::of_supplier(context, &supplier.id).await?];
         sections.extend(may_manage.then(|| supplier_section(context, Some(supplier))));
-        return context.render(supplier.name.clone(), SUPPLIERS, sections);
+        let archived = supplier.is_archived.then(|| format!("{} · {}", supplier.name, context.tr("record-archived")));
+        return context.render(archived.unwrap_or_else(|| supplier.name.clone()), SUPPLIERS, sections);
     }
 
     let link = |row: usize| Some(with_query(SUPPLIERS, [("id", sorted[row].id.as_str())]));

@@ -11,6 +11,8 @@ use crate::country::{Country, PhoneFormat};
 const NATIONAL_DIGITS: RangeInclusive<usize> = 9..=11;
 /// Length of a phone number that is written in digits only. Thirteen digits are usually a card's barcode.
 const PLAIN_DIGITS: RangeInclusive<usize> = 9..=12;
+/// A local number has at least so many digits, and an international one with its prefix at most so many.
+const DIALLED_DIGITS: RangeInclusive<usize> = 5..=18;
 /// Country codes of two digits (ITU-T E.164). 1 and 7 have one digit, all others three.
 const TWO_DIGIT_COUNTRIES: [RangeInclusive<u8>; 13] = [
     20..=20,
@@ -73,6 +75,11 @@ pub fn digits(number: &str) -> Option<String> {
     let dialled = if number.contains('+') { number.replacen("(0)", "", 1) } else { number.to_owned() };
     let digits: String = dialled.chars().filter(|sign| !is_punctuation(*sign)).collect();
     (!digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit())).then_some(digits)
+}
+
+/// Tells whether a text that somebody has given as a phone has the digits of one, and nothing else but punctuation.
+pub fn is_dialable(number: &str) -> bool {
+    digits(number).is_some_and(|digits| DIALLED_DIGITS.contains(&digits.len()))
 }
 
 pub fn may_be_phone(number: &str) -> bool {

@@ -73,8 +73,11 @@ async fn save<B: RecordBook>(
     for field in &mut sheet.fields {
         // A program knows a field by its name.
         field.label.clone_from(&field.name);
-        if let Some(usual) = sheet.values.get(&field.name).filter(|_| subject.before.is_none()) {
-            sent.entry(&field.name).or_insert_with(|| usual.clone());
+        let Some(shown) = sheet.values.get(&field.name).filter(|_| subject.before.is_none() || field.is_fixed()) else {
+            continue;
+        };
+        if sent.entry(&field.name).or_insert_with(|| shown.clone()) != shown && field.is_fixed() {
+            return Err(HttpError::against_rules(format!("The field \"{}\" cannot change.", field.name)).into());
         }
     }
 

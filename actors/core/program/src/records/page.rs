@@ -74,6 +74,7 @@ async fn change<B: RecordBook>(
     let sent = &form.pairs;
     let sheet_form = sheet_form(&page, subject)?;
     let is_own_action = B::sheet(&page, subject)?.actions.iter().any(|button| button.value == form.action);
+    let overwrites = record.is_some() && !matches!(form.action.as_str(), "remove" | "archive" | "unarchive");
     let flash = if let Some(record) = record.as_ref().filter(|_| is_own_action) {
         // A program sends only its button, and the sheet must then show what is stored.
         let typed = if stale::is_stamped(sent) { sent.clone() } else { FormData::new() };
@@ -82,7 +83,7 @@ async fn change<B: RecordBook>(
             Ok(ActionOutcome::Done(sentence)) => Flash { form_data: typed, ..Flash::done(Some(sentence)) },
             Err(refusal) => Flash::refused(refusal, typed),
         }
-    } else if let Some(stale) = sheet_form.stale(&page.l10n, sent).filter(|_| record.is_some()) {
+    } else if let Some(stale) = sheet_form.stale(&page.l10n, sent).filter(|_| overwrites) {
         stale
     } else {
         match carry_out(&page, subject, &form).await {

@@ -170,10 +170,7 @@ impl CustomerEntry {
                     self.add_number(field, &cell::code(number)?)?;
                 }
             }
-            CustomerField::Birthday => {
-                let of_date = || cell::date(text, sheet.date_order()).map(|date| (date.month(), date.day()));
-                self.birthday = Some(Some(birthday(text).map_or_else(of_date, Ok)?));
-            }
+            CustomerField::Birthday => self.birthday = Some(Some(birthday(text, sheet.date_order())?)),
             CustomerField::Blocked => self.blocked = Some(cell::flag(text)? || self.blocked == Some(true)),
             // "Active" in another program's older export must not lift a block that was set here.
             CustomerField::GiftStatus => self.block_if(!status::is_usable(text)?),
