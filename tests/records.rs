@@ -93,6 +93,9 @@ fn a_record_keeps_its_id_and_its_secret_and_is_logged_and_announced() {
         assert_eq!(Vec::from_iter(changes.iter().map(|change| &change["action"])), actions);
         assert_eq!(changes[3]["fields"], json!({ "name": ["Crème", "<b>Large</b>"], "above": ["1000.00", "1200.50"] }));
         assert!(changes[4]["fields"]["token"][1].is_string() && !log.to_string().contains(TOKEN), "{log}");
+        let plain_id = office.add(json!({ "name": "Plain", "above": "5" })).await;
+        let plain_log = owner.json(&format!("/api/v1/changes?area=receipt_limits&subject={plain_id}")).await;
+        assert!(!plain_log.to_string().contains("token"), "{plain_log}");
         let page = owner.page("/changes").await;
         assert!(page.contains("Receipt limits: Crème") && page.contains("Total: 1000.00 → 1200.50"), "{page}");
         for action in actions {

@@ -56,7 +56,7 @@ async fn customers_are_previewed_and_get_their_balances_once() {
         assert!(statement.starts_with(&format!("balance {balance}\n")), "{statement}");
     }
     let page = office.page("eve", "/accounts/2").await.1;
-    assert!(page.contains("Анна Орлова") && page.contains("02-29"), "a missing column leaves its field alone");
+    assert!(page.contains("Анна Орлова") && page.contains("29 Feb"), "a missing column leaves its field alone");
 
     let download = office.page("eve", "/accounts?format=csv").await.1;
     assert!(download.starts_with('\u{feff}') && download.contains(",'=Борис,"), "{download}");

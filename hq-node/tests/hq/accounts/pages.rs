@@ -236,7 +236,7 @@ async fn a_customer_is_added_and_a_budget_set_on_a_page() {
     assert_eq!(add(&anna).await, "/accounts/1?done=saved");
     assert_eq!(add(&anna).await, "422 The number 100 is in use by customer 1.");
     assert_eq!(add(&[("name", " ")]).await, "422 A name has 1 to 200 bytes.");
-    assert!(add(&[("name", "B"), ("birthday", "02-30")]).await.starts_with("422 A birthday is month and day"));
+    assert!(add(&[("name", "B"), ("birthday", "02-30")]).await.starts_with("422 A birthday is a day and a month"));
     assert!(office.page("eve", "/accounts?q=%2B4917").await.1.contains("/accounts/1"));
     let change = async |fields: &[(&str, &str)]| submit(&office, "anna", "/accounts/1", fields).await;
     assert_eq!(change(&[("do", "add_card"), ("number", "101"), ("day_max", "50.00")]).await, "/accounts/1?done=saved");

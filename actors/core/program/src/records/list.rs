@@ -120,6 +120,7 @@ impl RecordList {
     fn for_log(&self, record: &Value) -> Value {
         let Some(mut fields) = record.as_object().cloned() else { return Value::Null };
         fields.remove(ARCHIVED);
+        fields.retain(|name, value| !self.secrets.contains(&name.as_str()) || value != "");
         (self.describe)(&mut fields);
         let logged_name = |name: String| if self.secrets.contains(&name.as_str()) { name + "_hash" } else { name };
         fields.into_iter().map(|(name, value)| (logged_name(name), value)).collect()

@@ -129,7 +129,9 @@ impl<R: Record> RecordBook for Records<R> {
         let record: R = typed(&before.stored)?;
         let is_secret = |name: &str| R::LIST.secrets.contains(&name);
         let for_editing = |field: Field| {
-            if is_secret(&field.name) { field.optional().help(page.tr("record-secret-kept")) } else { field }
+            let is_kept =
+                is_secret(&field.name) && before.stored[&field.name].as_str().is_some_and(|text| !text.is_empty());
+            if is_kept { field.optional().help(page.tr("record-secret-kept")) } else { field }
         };
         let mut values = json!(record);
         values.as_object_mut().into_iter().for_each(|fields| fields.retain(|name, _| !is_secret(name)));
