@@ -21,7 +21,7 @@ use web::address::with_query;
 const NAMES: [(&str, &[&str]); 9] = [
     ("Crème Brûlée", &["creme", "BRULEE crème", "cre\u{300}me"]),
     ("Jose Nunez", &["José", "núñez jose"]),
-    ("O’Brien", &["o'brien", "obrien", "brien"]),
+    ("O’Brien", &["o'brien", "o´brien", "obrien", "brien"]),
     ("Coca-Cola", &["coca cola", "cocacola", "Coca–Cola"]),
     ("Pont-l'Évêque", &["Pont-l'Évêque", "leveque", "pont l’eveque", "eveque"]),
     ("Anne Marie", &["anne-marie"]),

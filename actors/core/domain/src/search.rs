@@ -77,7 +77,8 @@ pub fn fold(text: &str) -> String {
                 let is_in_number = folded.ends_with(is_digit) && signs.peek().copied().is_some_and(is_digit);
                 folded.extend(is_in_number.then_some('-'));
             }
-            _ if APOSTROPHES.contains(&sign) => {}
+            // Many keyboards have the acute accent where people look for the apostrophe.
+            _ if APOSTROPHES.contains(&sign) || sign == '´' => {}
             _ => push_plain(&mut folded, sign),
         }
     }

@@ -43,6 +43,7 @@ function offerWhileTyping(input, source, show) {
   };
   input.addEventListener("input", search);
   input.addEventListener("click", search);
+  input.addEventListener("keydown", ({ key }) => key === "ArrowDown" && input.ariaExpanded !== "true" && search());
 }
 
 /**
@@ -233,8 +234,34 @@ function placeSuggestions() {
   const { left, top, bottom } = suggestions.input.getBoundingClientRect();
   const { offsetWidth, offsetHeight, style } = suggestions.element;
   const fitsBelow = bottom + offsetHeight < innerHeight || top < offsetHeight;
-  style.left = `${Math.max(0, Math.min(left, innerWidth - offsetWidth))}px`;
+  style.left = `${Math.max(0, Math.min(left, document.documentElement.clientWidth - offsetWidth))}px`;
   style.top = `${fitsBelow ? bottom : top - offsetHeight}px`;
+}
+
+/**
+ * @param {HTMLInputElement} input
+ * @param {PickerOption} option
+ * @returns {void}
+ */
+function fillIn(input, { value }) {
+  pickedValue = value;
+  input.value = value;
+  for (const name of ["input", "change"]) input.dispatchEvent(new Event(name, { bubbles: true }));
+}
+
+/**
+ * A scanner ends a barcode with Enter. In a table that leads to the next cell, and takes the only thing that is found.
+ * @param {HTMLInputElement} input
+ * @returns {Promise<void>}
+ */
+async function finishCell(input) {
+  const typed = input.value;
+  if (typed.trim() === "") return;
+  input.closest("td")?.nextElementSibling?.querySelector("input")?.focus();
+  const options = await fetchOptions(input.dataset.options ?? "", "find", [typed]);
+  const isCode = (await fetchOptions(input.dataset.options ?? "", "value", [typed])).length > 0;
+  const isOwn = ownOffers(input).some(({ value }) => value === typed);
+  if (options.length === 1 && !isCode && !isOwn && input.value === typed) fillIn(input, options[0]);
 }
 
 /**
@@ -245,11 +272,7 @@ function placeSuggestions() {
  */
 function suggest(input, options) {
   if (document.activeElement !== input || (pickedValue && input.value === pickedValue)) return;
-  suggestions.show(input, options, ({ value }) => {
-    pickedValue = value;
-    input.value = value;
-    for (const name of ["input", "change"]) input.dispatchEvent(new Event(name, { bubbles: true }));
-  });
+  suggestions.show(input, options, (option) => fillIn(input, option));
   // Only what lies inside an open dialog can be clicked.
   (input.closest("dialog, [popover]") ?? document.body).append(suggestions.element);
   suggestions.element.showPopover();
@@ -309,6 +332,11 @@ for (const table of document.querySelectorAll("table")) {
   if (inputs.length === 0) continue;
   table.addEventListener("change", ({ target }) => {
     if (target instanceof HTMLInputElement && target.dataset.options) showNames([target]);
+  });
+  table.addEventListener("keydown", (event) => {
+    if (event.key !== "Enter" || !(event.target instanceof HTMLInputElement) || !event.target.dataset.options) return;
+    event.preventDefault();
+    finishCell(event.target);
   });
   showNames(inputs);
 }

@@ -10,6 +10,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use web::body::Json;
+use web::forms::as_sentence;
 use web::http_error::HttpError;
 use web::idempotency::RequestKey;
 use web::page::Page;
@@ -252,7 +253,11 @@ async fn price(
     let store = chosen_store(page, &query.store).map_err(|invalid| refusal(page, invalid.into()))?;
     let code = path.item.replace('\0', "");
     let found = priced_items(&page.database.reader, &store, page.now_at(store.as_str()), vec![&code]).await;
-    let item = found.map_err(HttpError::internal)?.remove(&code).ok_or_else(HttpError::no_such_page)?;
+    let item = found.map_err(HttpError::internal)?.remove(&code);
+    let unknown = || {
+        HttpError::not_found(as_sentence(&page.l10n.tr_with("bad-no-item", [("given", sheets::excerpt(&code).into())])))
+    };
+    let item = item.ok_or_else(unknown)?;
     Ok(JsonResponse::ok(&PriceInForce { store: store.to_string(), item: code, name: item.name, price: item.price }))
 }
 

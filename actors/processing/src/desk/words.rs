@@ -6,6 +6,7 @@ use domain::limits::AMOUNT_MAX;
 use domain::money::Money;
 use domain::tender::Wallet;
 use domain::validation::ValidationError;
+use domain::validation_error;
 use domain::word::word_of;
 use runtime::clock::{Clock, SkippedTime};
 use serde::Serialize;
@@ -136,8 +137,13 @@ pub fn moment(text: &str, clock: &Clock) -> Result<(i64, Day), BadMoment> {
 
 /// Reads month and day from "02-29", or from a date with or without its year, such as "29 Feb" or "29/02/1980".
 pub fn birthday(text: &str, order: DateOrder) -> Result<(u32, u32), ValidationError> {
-    let without_year =
-        |refusal| sheets::cell::date(&format!("{}.{LEAP_YEAR}", text.trim_end_matches('.')), order).or(Err(refusal));
+    let without_year = |refusal| match sheets::cell::date(&format!("{}.{LEAP_YEAR}", text.trim_end_matches('.')), order)
+    {
+        Err(unclear) if unclear.key == "bad-cell-date-order" => {
+            Err(validation_error!("", "bad-cell-date-order", given = sheets::excerpt(text)))
+        }
+        read => read.or(Err(refusal)),
+    };
     let month_first = text
         .split_once('-')
         .and_then(|(month, day)| NaiveDate::from_ymd_opt(LEAP_YEAR, month.parse().ok()?, day.parse().ok()?));
@@ -189,7 +195,8 @@ mod tests {
         }
         assert_eq!(birthday("04/03", DateOrder::MonthFirst).ok(), Some((4, 3)));
         assert_eq!(birthday("03.04", DateOrder::MonthFirst).ok(), Some((4, 3)));
-        for typed in ["03/04", "03/04/1980", "31/02/1980", "30 Feb", "soon"] {
+        assert_eq!(birthday("03/04", DateOrder::Unknown).map_err(|invalid| invalid.key), Err("bad-cell-date-order"));
+        for typed in ["03/04/1980", "31/02/1980", "30 Feb", "soon"] {
             assert!(birthday(typed, DateOrder::Unknown).is_err(), "{typed}");
         }
     }
