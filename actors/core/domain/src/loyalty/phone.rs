@@ -9,6 +9,9 @@ use crate::country::{Country, PhoneFormat};
 
 /// Length of a phone number without country code and trunk prefix. Shorter ones are too easily taken for cards.
 const NATIONAL_DIGITS: RangeInclusive<usize> = 9..=11;
+/// Ireland's landlines have this many. Such a number counts only behind a zero, or behind [`SHORT_NUMBERS_COUNTRY`].
+const SHORT_NATIONAL_DIGITS: usize = 8;
+const SHORT_NUMBERS_COUNTRY: &str = "353";
 /// Length of a phone number that is written in digits only. Thirteen digits are usually a card's barcode.
 const PLAIN_DIGITS: RangeInclusive<usize> = 9..=12;
 /// A local number has at least so many digits, and an international one with its prefix at most so many.
@@ -39,7 +42,7 @@ impl<'a> Phone<'a> {
     fn read(digits: &'a str) -> Option<Phone<'a>> {
         let (country, national) = match (digits.len(), digits.as_bytes()) {
             (13.., [b'0', b'0', b'1'..=b'9', ..]) => split_country(&digits[2..]),
-            (10..=12, [b'0', ..]) => (None, &digits[1..]),
+            (9..=12, [b'0', ..]) => (None, &digits[1..]),
             (9 | 10, [b'2'..=b'9', ..]) => (None, digits),
             // The trunk prefix 8: with a zero in Belarus and formerly Ukraine, alone in Russia and Kazakhstan.
             (11, [b'8', b'0', ..]) => (None, &digits[2..]),
@@ -47,7 +50,9 @@ impl<'a> Phone<'a> {
             (11.., [b'1'..=b'9', ..]) => split_country(digits),
             _ => return None,
         };
-        let is_phone = NATIONAL_DIGITS.contains(&national.len()) && !national.starts_with('0');
+        let is_short =
+            national.len() == SHORT_NATIONAL_DIGITS && country.is_none_or(|code| code == SHORT_NUMBERS_COUNTRY);
+        let is_phone = (NATIONAL_DIGITS.contains(&national.len()) || is_short) && !national.starts_with('0');
         is_phone.then_some(Phone { country, national })
     }
 }
@@ -100,7 +105,7 @@ pub fn same(one: &str, other: &str) -> bool {
 /// A key for indexes: numbers that are the [`same`] have the same ending. `None` for a text without [`digits`].
 pub fn ending(number: &str) -> Option<u32> {
     let digits = digits(number)?;
-    digits[digits.len().saturating_sub(*NATIONAL_DIGITS.start())..].parse().ok()
+    digits[digits.len().saturating_sub(SHORT_NATIONAL_DIGITS)..].parse().ok()
 }
 
 /// Whether a stored number is just the digits of a card, so that nobody looks for it by other digits.
@@ -182,6 +187,14 @@ mod tests {
                 assert!(spellings(expected).contains(&digits(way).unwrap()), "{way}");
             }
         }
+    }
+
+    #[test]
+    fn an_irish_landline_is_one_customer_too() {
+        for way in ["+353 91 555123", "00353 91 555 123", "091555123"] {
+            assert!(same("(091) 555123", way) && ending("(091) 555123") == ending(way), "{way}");
+        }
+        assert!(!same("091555123", "91555123") && !same("091555123", "+372 91555123"));
     }
 
     #[test]
