@@ -193,9 +193,10 @@ fn a_statement_keeps_the_days_of_what_a_restore_has_posted_again() {
         let balance = issue_gift_card(&shop.owner().await, "").await;
         offer_gift_card(&mut shop, &balance).await;
         shows(&shop.owner().await, &balance, "\"balance\":\"49.00\"").await;
-        let made_by = (Utc::now() + TimeDelta::minutes(1)).to_rfc3339_opts(chrono::SecondsFormat::Secs, true);
-        shop.start(Some("+2h"));
+        shop.receipt(1).await;
+        let made_by = Utc::now().to_rfc3339_opts(chrono::SecondsFormat::Millis, true);
         offer_gift_card(&mut shop, &balance).await;
+        shop.receipt(2).await;
         shows(&shop.owner().await, &balance, "\"balance\":\"48.00\"").await;
         shop.stop();
 

@@ -172,9 +172,11 @@ impl Handle<WriteBlock> for CataloguePublisher {
         };
 
         let written = write_edits(&transaction, id.dataset, edits).await?;
+        // The entry with their count has the name of the file.
+        let counts_new_items = id.dataset == ITEMS && edits.iter().any(|edit| edit.before.is_none());
         if id.dataset == OPERATORS {
             require_unique_cards(&transaction).await?;
-        } else if edits.iter().any(|edit| edit.before.is_some()) {
+        } else if edits.iter().any(|edit| edit.before.is_some()) && !counts_new_items {
             // The trail lists only the first changes of a block, so people need the name of the file.
             trail::write(&transaction, &TrailAction::new(id.dataset, "imported", &id.file).by(author)).await?;
         }
