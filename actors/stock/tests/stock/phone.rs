@@ -107,7 +107,7 @@ fn a_delivery_is_typed_with_suggestions_and_scanned_by_the_camera() {
         browser.key_in("[name=name]", "admin").await;
         browser.key_in("[name=password]", &format!("{PASSWORD}\n")).await;
         browser.key_in("tr:nth-child(8) [name='lines.item']", "toothp").await;
-        browser.holds("document.querySelector('#items option')?.value == 'PASTE'").await;
+        browser.holds("document.querySelector('#suggestions [role=option] small')?.textContent == 'PASTE'").await;
         browser.key_in("tr:nth-child(8) [name='lines.item']", &format!("aste\n3\n{BREAD}\n2")).await;
         browser.click("button[value=save]").await;
         browser.holds("document.querySelector('td small')?.textContent == 'Toothpaste'").await;

@@ -199,6 +199,7 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         POST /api/v1/customer-orders/{id}/deposits
         POST /api/v1/customer-orders/{id}/refunds
         POST /api/v1/customer-orders/{id}/cancel
+        GET /api/v1/prices/{item}
         GET /api/v1/invoices
         POST /api/v1/invoices
         GET /api/v1/business
