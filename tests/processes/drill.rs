@@ -98,6 +98,7 @@ fn nodes_that_go_back_from_an_upgrade_one_by_one_get_back_what_was_sold_since() 
         let [Location::File(store_file), Location::File(hq_file)] = shop.databases() else { panic!("they are files") };
         let till_file = shop.till_file(TillId(1));
         let catalogue_file = till_file.with_file_name("catalogue.sqlite");
+        let scales_file = store_file.with_file_name("scales.sqlite");
         use_earlier(true);
         let (hq, store) = shop.start().await;
         let counter = shop.counter(TillId(1)).await;
@@ -109,7 +110,7 @@ fn nodes_that_go_back_from_an_upgrade_one_by_one_get_back_what_was_sold_since() 
         till.leave().await;
         store.kill();
         hq.kill();
-        for file in [hq_file, store_file, &till_file, &catalogue_file] {
+        for file in [hq_file, store_file, &scales_file, &till_file, &catalogue_file] {
             keep(file).await;
         }
         use_earlier(false);
@@ -129,6 +130,7 @@ fn nodes_that_go_back_from_an_upgrade_one_by_one_get_back_what_was_sold_since() 
         shop.hq_has(3).await;
         store.kill();
         go_back(store_file);
+        go_back(&scales_file);
         let store = shop.begin_store();
         till.sell(4).await;
         shop.hq_has(4).await;
