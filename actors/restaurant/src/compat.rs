@@ -33,7 +33,7 @@ impl EarlierMenu {
                 .filter(is_known)
                 // Without its server such a till would sell these at the wrong price or time.
                 .filter(|dish| dish.dining.is_empty() && dish.times.is_always())
-                .map(|dish| Dish { traits: None, ..dish.clone() })
+                .map(|dish| Dish { traits: None, ..without_named_station(dish) })
                 .collect(),
             groups: menu.groups.clone(),
             rooms: menu.rooms.iter().map(|room| Room { plan: BTreeMap::new(), ..room.clone() }).collect(),
@@ -45,6 +45,17 @@ impl EarlierMenu {
         };
         EarlierMenu { version: version(&earlier), menu: Arc::new(earlier) }
     }
+}
+
+/// Returns the version at which a till of the release a389030d arrives when it has read this menu.
+pub(crate) fn version_without_named_stations(menu: &Menu) -> Uuid {
+    let dishes = menu.dishes.iter().map(without_named_station).collect();
+    let parts = menu.parts.iter().map(|(code, part)| (code.clone(), without_named_station(part))).collect();
+    version(&Menu { dishes, parts, ..menu.clone() })
+}
+
+fn without_named_station(dish: &Dish) -> Dish {
+    Dish { is_station_named: false, station_in_doubt: None, ..dish.clone() }
 }
 
 /// Returns whether an earlier till can read the order, and would tax and charge all of it rightly.

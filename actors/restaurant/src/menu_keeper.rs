@@ -54,6 +54,7 @@ pub struct PublishedMenu {
     /// Dishes of the menu are made at these stations.
     pub stations: Vec<String>,
     pub for_earlier_tills: EarlierMenu,
+    pub version_without_named_stations: Uuid,
     /// Items that an entry names, but that cannot be ordered or did not fit.
     pub left_out: Vec<String>,
     /// These are the rules of this store.
@@ -244,6 +245,7 @@ impl MenuKeeper {
             version: version(&menu),
             stations: menu.stations_in_use(),
             for_earlier_tills: EarlierMenu::of(&menu),
+            version_without_named_stations: crate::compat::version_without_named_stations(&menu),
             menu: Arc::new(menu),
             left_out,
             tax: self.tax.clone(),

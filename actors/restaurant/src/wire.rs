@@ -59,6 +59,8 @@ pub(crate) struct OrderSyncRequest {
     pub(crate) seen: u64,
     /// It is false from the tills of earlier releases: see [`crate::compat`].
     pub(crate) has_named_taxes: bool,
+    /// It is false from the tills of the release a389030d too, which skip these fields of a dish.
+    pub(crate) has_named_stations: bool,
     /// The till only waits until the server is past this revision, for [`SYNC_INTERVAL`] at most.
     pub(crate) wait_after: Option<u64>,
 }

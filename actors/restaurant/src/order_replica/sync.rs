@@ -268,6 +268,7 @@ impl OrderReplica {
         request.inbox = Some(copy.floor.inbox.version);
         request.routing = self.routing;
         request.has_named_taxes = true;
+        request.has_named_stations = true;
         request.seen = self.seen.get(&self.ports.till).copied().unwrap_or(0);
 
         let mut response = self.call_server(&request).await?;
