@@ -304,12 +304,12 @@ impl RestaurantServer {
     /// The menu travels alone, because it may fill most of an answer.
     fn changes_for_till(&self, report: &OrderSyncRequest) -> OrderSyncResponse {
         let published = self.ports.menu.borrow().clone();
-        let (menu, menu_version) = if report.has_named_stations {
-            (&published.menu, published.version)
-        } else if report.has_named_taxes {
+        let (menu, menu_version) = if !report.has_named_taxes {
+            (&published.for_earlier_tills.menu, published.for_earlier_tills.version)
+        } else if !report.has_named_stations {
             (&published.menu, published.version_without_named_stations)
         } else {
-            (&published.for_earlier_tills.menu, published.for_earlier_tills.version)
+            (&published.menu, published.version)
         };
         if report.menu != menu_version {
             return OrderSyncResponse { menu: Some(menu.clone()), ..OrderSyncResponse::default() };
