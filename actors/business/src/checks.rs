@@ -1,6 +1,7 @@
 //! What a record must satisfy before it is published to the stores.
 
 use domain::country::Country;
+use domain::loyalty::phone;
 use domain::validation::{ValidationError, check_text};
 use domain::{require, validation_error};
 pub use messages::v1::business::{ADDRESS_CHARS_MAX, NAME_CHARS_MAX, NUMBER_CHARS_MAX};
@@ -25,6 +26,8 @@ pub fn check_store(store: &StoreRecord, directory: &Directory) -> Result<(), Val
     check_text("name", &store.name, NAME_CHARS_MAX)?;
     check_optional("address", &store.address, ADDRESS_CHARS_MAX)?;
     check_optional("phone", &store.phone, NUMBER_CHARS_MAX)?;
+    let is_phone_kept = directory.stores.get(&store.code).is_some_and(|stored| stored.phone == store.phone);
+    require!(is_phone_kept || store.phone.is_empty() || phone::is_dialable(&store.phone), "phone", "bad-phone");
     check_optional("tax_number", store.tax_number.as_deref().unwrap_or_default(), NUMBER_CHARS_MAX)?;
     store.language.as_deref().map_or(Ok(()), check_language)?;
 

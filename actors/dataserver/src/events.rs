@@ -3,18 +3,15 @@
 use messages::v1::catalogue::ITEMS;
 use program::events::{ChangedRows, Event, EventKind, RowsEvent};
 use serde::Serialize;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 /// Holds codes of items.
 #[derive(Serialize)]
-pub(crate) struct ItemsChanged {
-    changed: Vec<String>,
-    removed: Vec<String>,
-}
+pub(crate) struct ItemsChanged(ChangedRows);
 
 impl From<ChangedRows> for ItemsChanged {
-    fn from(ChangedRows { changed, removed }: ChangedRows) -> ItemsChanged {
-        ItemsChanged { changed, removed }
+    fn from(rows: ChangedRows) -> ItemsChanged {
+        ItemsChanged(rows)
     }
 }
 
@@ -26,7 +23,7 @@ impl Event for ItemsChanged {
     }
 
     fn after_restore(&self) -> Option<Value> {
-        Some(json!(ItemsChanged { changed: [&self.changed[..], &self.removed[..]].concat(), removed: Vec::new() }))
+        Some(self.0.all_as_changed())
     }
 }
 

@@ -5,7 +5,7 @@
 mod checks;
 mod scales;
 
-use domain::validation::ValidationError;
+use domain::validation::{ValidationError, ValidationErrors};
 use domain::{require, validation_error};
 use messages::codec::{BodyError, from_body, to_body};
 use messages::v1::scales::Scales;
@@ -21,7 +21,7 @@ use checks::SectionCheck;
 #[derive(Clone, Copy, Debug)]
 pub struct SectionKind {
     pub name: &'static str,
-    body: fn(&str) -> Result<Vec<u8>, ValidationError>,
+    body: fn(&str) -> Result<Vec<u8>, Vec<ValidationError>>,
     json: fn(&[u8]) -> Result<Value, BodyError>,
     defaults: fn() -> Value,
 }
@@ -46,9 +46,13 @@ pub fn find(name: &str) -> Result<SectionKind, InvalidRecord> {
 }
 
 impl SectionKind {
-    /// Validate the JSON and encode it for publishing.
+    /// Checks the JSON and encodes it for publishing. The error is the first of [`SectionKind::errors`].
     pub fn body(self, json: &str) -> Result<Vec<u8>, ValidationError> {
-        (self.body)(json)
+        (self.body)(json).map_err(|mut errors| errors.swap_remove(0))
+    }
+
+    pub(crate) fn errors(self, json: &str) -> Vec<ValidationError> {
+        (self.body)(json).err().unwrap_or_default()
     }
 
     /// Decode a published body to JSON.
@@ -66,7 +70,14 @@ const fn kind<S: SettingsSection + SectionCheck>() -> SectionKind {
     SectionKind { name: S::NAME, body: body::<S>, json: json::<S>, defaults: || to_json(&S::default()) }
 }
 
-fn body<S: SettingsSection + SectionCheck>(json: &str) -> Result<Vec<u8>, ValidationError> {
+fn body<S: SettingsSection + SectionCheck>(json: &str) -> Result<Vec<u8>, Vec<ValidationError>> {
+    let section: S = parse(json).map_err(|invalid| vec![invalid])?;
+    let mut errors = ValidationErrors::default();
+    section.check(&mut errors);
+    errors.or(to_body(&section))
+}
+
+fn parse<S: SettingsSection>(json: &str) -> Result<S, ValidationError> {
     let unreadable = |error: serde_json::Error| validation_error!("", "bad-json", why = error);
     // Windows editors begin a file with a byte order mark.
     let json = json.trim_start_matches('\u{feff}');
@@ -86,8 +97,7 @@ fn body<S: SettingsSection + SectionCheck>(json: &str) -> Result<Vec<u8>, Valida
 
     let section: S = read.map_err(unreadable)?;
     reader.end().map_err(unreadable)?;
-    section.check()?;
-    Ok(to_body(&section))
+    Ok(section)
 }
 
 fn json<S: SettingsSection>(body: &[u8]) -> Result<Value, BodyError> {

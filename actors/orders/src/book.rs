@@ -18,7 +18,7 @@ use crate::reservations;
 
 #[derive(Debug)]
 pub(crate) enum OrderBookError {
-    Invalid(ValidationError),
+    Invalid(Vec<ValidationError>),
     /// The order's own rules forbid it, as they would at a till.
     Refused(SaleError),
     /// There is no such order or invoice, or it is another store's.
@@ -28,7 +28,7 @@ pub(crate) enum OrderBookError {
 
 impl From<ValidationError> for OrderBookError {
     fn from(invalid: ValidationError) -> OrderBookError {
-        OrderBookError::Invalid(invalid)
+        OrderBookError::Invalid(vec![invalid])
     }
 }
 

@@ -159,13 +159,18 @@ fn as_invalid(page: &OrdersPage, refusal: &SaleError) -> ValidationError {
 /// A field of a line stands behind the line's number, as in "3.price".
 fn refusal(page: &OrdersPage, error: OrderBookError) -> HttpError {
     let l10n = &page.l10n;
-    let invalid = match error {
-        OrderBookError::Invalid(invalid) => invalid,
-        OrderBookError::Refused(refusal) => as_invalid(page, &refusal),
-        OrderBookError::Unknown => return HttpError::not_found(l10n.tr("order-unknown")),
-        OrderBookError::Database(error) => return HttpError::internal(error),
-    };
-    let why = forms::explain(l10n, &invalid);
+    match error {
+        OrderBookError::Invalid(errors) => {
+            HttpError::of_fields(errors.iter().map(|invalid| at_field(l10n, invalid)).collect())
+        }
+        OrderBookError::Refused(refusal) => at_field(l10n, &as_invalid(page, &refusal)),
+        OrderBookError::Unknown => HttpError::not_found(l10n.tr("order-unknown")),
+        OrderBookError::Database(error) => HttpError::internal(error),
+    }
+}
+
+fn at_field(l10n: &Localizer, invalid: &ValidationError) -> HttpError {
+    let why = forms::explain(l10n, invalid);
     if invalid.field.is_empty() {
         return HttpError::against_rules(as_sentence(&why));
     }

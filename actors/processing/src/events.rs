@@ -6,12 +6,12 @@ use std::time::Duration;
 
 use db::database::Database;
 use db::node_settings;
-use program::events::{Event, EventKind, EventPublisher};
+use program::events::{ChangedRows, Event, EventKind, EventPublisher};
 use program::feature::NodeContext;
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
 use serde::Serialize;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::ledger_writer::LedgerHandle;
 use crate::machine::book::{read, space};
@@ -26,12 +26,9 @@ const BLOCKS_AT_ONCE: usize = 256;
 const CUSTOMERS_PER_EVENT: usize = 1_000;
 
 /// It has only ids, so that no personal data waits in the queue. Balances and gift cards are left out.
+/// The removed ones were erased, merged into others, or closed.
 #[derive(Serialize)]
-struct CustomersChanged {
-    changed: Vec<u64>,
-    /// These were erased, merged into others, or closed.
-    removed: Vec<u64>,
-}
+struct CustomersChanged(ChangedRows<u64>);
 
 impl Event for CustomersChanged {
     const KIND: EventKind = EventKind::CustomersChanged;
@@ -41,7 +38,7 @@ impl Event for CustomersChanged {
     }
 
     fn after_restore(&self) -> Option<Value> {
-        Some(json!(CustomersChanged { changed: [&self.changed[..], &self.removed[..]].concat(), removed: Vec::new() }))
+        Some(self.0.all_as_changed())
     }
 }
 
@@ -55,7 +52,7 @@ fn events_of(blocks: &[Block]) -> Result<Vec<CustomersChanged>, StoreError> {
     }
     let event = |part: &[(u64, bool)]| {
         let ids = |wanted: bool| part.iter().filter(|(_, is_closed)| *is_closed == wanted).map(|(id, _)| *id).collect();
-        CustomersChanged { changed: ids(false), removed: ids(true) }
+        CustomersChanged(ChangedRows { changed: ids(false), removed: ids(true) })
     };
     Ok(Vec::from_iter(is_closed_by_id).chunks(CUSTOMERS_PER_EVENT).map(event).collect())
 }

@@ -1,18 +1,22 @@
 //! The search page: its form, and the list of the receipts that were found.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use actix_web::web::Query;
 use chrono::{Days, NaiveDate};
 use domain::tender::TenderKind;
 use domain::validation::ValidationError;
 use domain::validation_error;
 use futures_util::future::try_join;
+use messages::v1::business::{Directory, TillRecord};
 use messages::v1::receipt::Receipt;
 use sea_orm::DbErr;
 use sheets::excerpt;
-use trade::receipts::{self, ReceiptKey};
+use trade::receipts::{self, ReceiptKey, ReceiptListing};
 use web::address::with_query;
+use web::components::dotted;
 use web::forms::lenient::Lenient;
-use web::forms::{Field, FieldKind, Form, FormData, choice, explain, text};
+use web::forms::{Choice, Field, FieldKind, Form, FormData, choice, explain, text};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::places::store_choices;
@@ -21,10 +25,11 @@ use web::texts::Localizer;
 
 use crate::query::{ReceiptSearch, ReceiptSearchQuery};
 use crate::search::{FILE_BUDGET, KINDS, PAGE_BUDGET, SearchCursor, SearchResults, search};
-use crate::{LoadedReceipt, OperatorNames, PATH, ReceiptsPage, address, label};
+use crate::{LoadedReceipt, OperatorNames, PATH, ReceiptsPage, address, label, number};
 
 /// The list names this many items of each receipt.
 const ITEM_NAMES_MAX: usize = 3;
+const TILLS_TRIED_MAX: usize = 50;
 /// These fields are shown only when they are in use, as after a link from a report.
 const RARE_FIELDS: [&str; 4] = ["shift", "hour", "vat", "group"];
 
@@ -33,10 +38,16 @@ pub(crate) async fn page(page: ReceiptsPage, Query(query): Query<Lenient<Receipt
         page.principal.require_store(&query.store)?;
     }
     if !query.number.is_empty() {
-        if let Some(address) = find_address(&page, &query.number).await.map_err(HttpError::internal)? {
-            return Ok(redirect(&address));
-        }
-        let error = validation_error!("number", "bad-receipt", given = excerpt(&query.number));
+        let found = find_numbered(&page, &query).await.map_err(HttpError::internal)?;
+        let error = match found.as_slice() {
+            [] => validation_error!("number", "bad-receipt", given = excerpt(&query.number)),
+            [only] => return Ok(redirect(&address(only.address.store.as_str(), only.address.till, only.sequence))),
+            several => {
+                let numbers =
+                    several.iter().map(|each| number(each.address.store.as_str(), each.address.till, each.sequence));
+                validation_error!("number", "bad-receipt-unclear", numbers = Vec::from_iter(numbers).join(", "))
+            }
+        };
         return render_refusal(&page, &query, &error).await;
     }
 
@@ -85,12 +96,49 @@ async fn render_refusal(
     page.render_sheet(&page.tr("menu-receipts"), PATH, &PageLayout { flash, sections, ..PageLayout::default() })
 }
 
-/// Returns the address of the receipt with this number or uid, if the visitor may see it.
-async fn find_address(page: &ReceiptsPage, number: &str) -> Result<Option<String>, DbErr> {
-    let Some(key) = ReceiptKey::parse(number) else { return Ok(None) };
-    let found = receipts::listing(&page.reader, &key).await?;
-    let visible = found.filter(|found| page.principal.stores.has(found.address.store.as_str()));
-    Ok(visible.map(|found| address(found.address.store.as_str(), found.address.till, found.sequence)))
+/// Returns the receipts with the typed number or uid that the visitor may see. "2-117" lacks its store and "117" its
+/// till too, so they are looked for at the chosen tills, unless there are more than [`TILLS_TRIED_MAX`].
+async fn find_numbered(page: &ReceiptsPage, typed: &ReceiptSearchQuery) -> Result<Vec<ReceiptListing>, DbErr> {
+    let directory = page.site.directory();
+    let short = typed.number.trim_start_matches(['#', '№', ' ']);
+    let complete = |till: &TillRecord| match short.split_once('-') {
+        Some(_) => format!("{}/{short}", till.store),
+        None => format!("{}/{}-{short}", till.store, till.number),
+    };
+    let tills = offered_tills(page, &directory, typed)
+        .filter(|till| typed.till.is_empty() || typed.till == till.number.to_string());
+    let mut numbers = BTreeSet::from_iter(tills.map(complete));
+    if numbers.len() > TILLS_TRIED_MAX || ReceiptKey::parse(short).is_some() {
+        numbers = BTreeSet::from([short.to_owned()]);
+    }
+
+    let mut found = Vec::new();
+    for key in numbers.iter().filter_map(|number| ReceiptKey::parse(number)) {
+        found.extend(receipts::listing(&page.reader, &key).await?);
+    }
+    found.retain(|found| page.principal.stores.has(found.address.store.as_str()));
+    Ok(found)
+}
+
+fn offered_tills<'a>(
+    page: &'a ReceiptsPage,
+    directory: &'a Directory,
+    typed: &'a ReceiptSearchQuery,
+) -> impl Iterator<Item = &'a TillRecord> {
+    let is_chosen = |store: &str| page.principal.stores.has(store) && (typed.store.is_empty() || typed.store == store);
+    directory.tills.values().filter(move |till| is_chosen(till.store.as_str()))
+}
+
+/// A search asks for a till's number. Its name stands beside it, unless the tills of several stores differ in theirs.
+fn till_choices(page: &ReceiptsPage, typed: &ReceiptSearchQuery) -> Vec<Choice> {
+    let directory = page.site.directory();
+    let mut names: BTreeMap<u32, &str> = typed.till.parse().map(|number| (number, "")).into_iter().collect();
+    let mut seen = BTreeSet::new();
+    for till in offered_tills(page, &directory, typed) {
+        let name = names.entry(till.number.0).or_default();
+        *name = if seen.insert(till.number) || *name == till.name { &till.name } else { "" };
+    }
+    names.into_iter().map(|(number, name)| choice(number.to_string(), dotted(&[&number.to_string(), name]))).collect()
 }
 
 /// `first_day` shows how far back a search has gone, even if no day was typed.
@@ -130,7 +178,10 @@ async fn form_section(
     if stores.len() > 1 || !chosen_store.is_empty() {
         fields.push(choice_field("store", "all-stores", stores));
     }
-    fields.push(field("till", FieldKind::Whole));
+    let tills = till_choices(page, typed);
+    // An installation that was set up by files has no records of its tills.
+    let has_tills = !page.site.directory().tills.is_empty();
+    fields.push(if has_tills { choice_field("till", "any", tills) } else { field("till", FieldKind::Whole) });
     fields.push(choice_field("kind", "any", kinds.into()));
     fields.push(choice_field("tender", "any", tenders.collect()));
     fields.extend(["card", "customer", "number"].map(text_field));

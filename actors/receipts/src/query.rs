@@ -37,7 +37,7 @@ pub(crate) struct ReceiptSearchQuery {
     pub(crate) to: String,
     time: String,
     hour: String,
-    till: String,
+    pub(crate) till: String,
     shift: String,
     kind: String,
     total: String,

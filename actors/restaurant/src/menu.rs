@@ -31,6 +31,7 @@ use crate::setup::{
 /// The menu travels to the tills in one answer.
 pub const DISHES_MAX: usize = 1_500;
 
+/// Tills of released versions hash what they have read of it, so `compat` must clear each new field here or below.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Menu {
     /// The dishes of a group stand together, sorted by their entries and names.

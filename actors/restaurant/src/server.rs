@@ -306,13 +306,17 @@ impl RestaurantServer {
         let published = self.ports.menu.borrow().clone();
         let (menu, menu_version) = if !report.has_named_taxes {
             (&published.for_earlier_tills.menu, published.for_earlier_tills.version)
-        } else if !report.has_named_stations {
+        } else if !report.takes_menu_version {
             (&published.menu, published.version_without_named_stations)
         } else {
             (&published.menu, published.version)
         };
         if report.menu != menu_version {
-            return OrderSyncResponse { menu: Some(menu.clone()), ..OrderSyncResponse::default() };
+            return OrderSyncResponse {
+                menu: Some(menu.clone()),
+                menu_version: Some(menu_version),
+                ..OrderSyncResponse::default()
+            };
         }
 
         let is_visible = |order: &Arc<Order>| report.has_named_taxes || can_serve(order, &published.menu);

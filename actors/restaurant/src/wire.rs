@@ -59,8 +59,8 @@ pub(crate) struct OrderSyncRequest {
     pub(crate) seen: u64,
     /// It is false from the tills of earlier releases: see [`crate::compat`].
     pub(crate) has_named_taxes: bool,
-    /// It is false from the tills of the release a389030d too, which skip these fields of a dish.
-    pub(crate) has_named_stations: bool,
+    /// It reports the version that came with its menu. Tills of the release a389030d hash what they have read instead.
+    pub(crate) takes_menu_version: bool,
     /// The till only waits until the server is past this revision, for [`SYNC_INTERVAL`] at most.
     pub(crate) wait_after: Option<u64>,
 }
@@ -75,6 +75,8 @@ pub(crate) struct OrderSyncResponse {
     pub(crate) orders: Vec<Arc<Order>>,
     pub(crate) gone: Vec<OrderId>,
     pub(crate) menu: Option<Arc<Menu>>,
+    /// It comes with the menu, so a till that skips a newer field still agrees with its server. Earlier servers send none.
+    pub(crate) menu_version: Option<Uuid>,
     pub(crate) routing: Option<Routing>,
     pub(crate) inbox: Option<OnlineInbox>,
     /// The last command, if the till now has everything up to it. `None`: it must ask again.

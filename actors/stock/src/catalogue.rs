@@ -205,7 +205,7 @@ struct NameRow {
 }
 
 /// Names by code.
-#[derive(Default, serde::Serialize)]
+#[derive(Default)]
 pub(crate) struct NamesByCode(BTreeMap<String, String>);
 
 impl NamesByCode {

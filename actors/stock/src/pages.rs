@@ -78,6 +78,8 @@ const PERIODS: &str = "/stock/periods";
 const WAITING: &str = "/stock/waiting";
 const SCAN: &str = "/stock/scan";
 const SCAN_ITEMS: &str = "/stock/scan/items";
+/// Stores of earlier releases pass on only the paths that they know.
+const ITEM_OPTIONS: &str = "/stock/scan/items?picker=true";
 const API_SCANS: &str = "/api/v1/stock/scans";
 const API_DOCUMENTS: &str = "/api/v1/stock/documents";
 const API_ORDER_REST: &str = "/api/v1/stock/orders/rest";

@@ -1,6 +1,6 @@
 //! The suppliers of the chain, with their addresses and their terms.
 
-use domain::text::name_form;
+use domain::text::is_same_name;
 use std::collections::BTreeMap;
 
 use db::bulk::{self, UpsertSpec};
@@ -109,7 +109,7 @@ impl Supplier {
         require!(self.id.is_empty() || all.contains_key(&self.id), "", "bad-supplier", given = self.id);
         // An earlier release has told apart some names that now count as the same.
         let is_name_kept = all.get(&self.id).is_some_and(|stored| stored.name == self.name);
-        let is_namesake = |other: &Supplier| other.id != self.id && name_form(&other.name) == name_form(&self.name);
+        let is_namesake = |other: &Supplier| other.id != self.id && is_same_name(&other.name, &self.name);
         let is_taken = !is_name_kept && all.values().any(is_namesake);
         require!(!is_taken, "name", "bad-part-twice", given = self.name);
         check_count("name", all.len() + usize::from(self.id.is_empty()), SUPPLIERS_MAX)

@@ -8,6 +8,11 @@ pub fn name_form(text: &str) -> String {
     word_form(text).replace(APOSTROPHES, "'")
 }
 
+/// Tells whether people would take two names for one. An acute accent by itself counts as an apostrophe.
+pub fn is_same_name(one: &str, other: &str) -> bool {
+    name_form(&one.replace('´', "'")) == name_form(&other.replace('´', "'"))
+}
+
 /// Returns the text in lower case, with "ё" as "е", without invisible characters, and with one plain space between words.
 /// Indexes store this form, so it must not change.
 pub fn word_form(text: &str) -> String {

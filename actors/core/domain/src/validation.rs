@@ -37,12 +37,38 @@ macro_rules! validation_error {
     };
 }
 
-/// Return a [`mistake!`] unless the condition holds.
+/// Returns a [`validation_error!`] unless the condition holds.
 #[macro_export]
 macro_rules! require {
     ($holds:expr, $($error:tt)+) => {
         if !$holds {
             return Err($crate::validation_error!($($error)+));
+        }
+    };
+}
+
+/// Gathers what is wrong with several values, so that a form can show it all at once.
+#[derive(Debug, Default)]
+pub struct ValidationErrors(pub Vec<ValidationError>);
+
+impl ValidationErrors {
+    /// Notes the error, and then returns a value that only serves to go on checking.
+    pub fn note<T: Default>(&mut self, checked: Result<T, ValidationError>) -> T {
+        checked.map_err(|invalid| self.0.push(invalid)).unwrap_or_default()
+    }
+
+    /// Returns `value` if nothing was wrong.
+    pub fn or<T>(self, value: T) -> Result<T, Vec<ValidationError>> {
+        if self.0.is_empty() { Ok(value) } else { Err(self.0) }
+    }
+}
+
+/// Notes a [`validation_error!`] among [`ValidationErrors`] unless the condition holds.
+#[macro_export]
+macro_rules! expect_that {
+    ($errors:expr, $holds:expr, $($error:tt)+) => {
+        if !$holds {
+            $errors.0.push($crate::validation_error!($($error)+));
         }
     };
 }

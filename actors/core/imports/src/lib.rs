@@ -34,7 +34,10 @@ pub use headings::{HeadingMeaning, Headings, PatternList, heading_key, matches_p
 pub use kind::{ImportKind, ImportWords, Phrase};
 pub use options::FileOptions;
 pub use question::{ImportQuestion, QuestionInput};
-pub use report::{ChangedField, ChangedRow, FileNote, FilePhase, ImportReport, LISTED_MAX, TotalCheck, UndoableImport};
+pub use report::{
+    ChangedField, ChangedRow, ChangedValueKind, FileNote, FilePhase, ImportReport, LISTED_MAX, TotalCheck,
+    UndoableImport,
+};
 pub use runs::redact_runs;
 pub use table::{ImportTable, UploadedFile, first_rows};
 

@@ -62,19 +62,28 @@ pub struct ChangedField {
     pub field: String,
     pub old: String,
     pub new: String,
-    /// Both values are plain decimals, which a page writes in the reader's way.
     #[serde(skip)]
-    pub is_number: bool,
+    pub kind: ChangedValueKind,
+}
+
+/// A page writes both values of a changed field in the reader's way.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ChangedValueKind {
+    Text,
+    /// It is a plain decimal.
+    Number,
+    /// It is written as "02-29".
+    DayOfYear,
 }
 
 impl ChangedField {
     pub fn number(field: &str, old: Option<impl Display>, new: impl Display) -> ChangedField {
         let old = old.map(|old| old.to_string()).unwrap_or_default();
-        ChangedField { field: field.to_owned(), old, new: new.to_string(), is_number: true }
+        ChangedField { field: field.to_owned(), old, new: new.to_string(), kind: ChangedValueKind::Number }
     }
 
     pub fn text(field: &str, old: impl Into<String>, new: impl Into<String>) -> ChangedField {
-        ChangedField { field: field.to_owned(), old: old.into(), new: new.into(), is_number: false }
+        ChangedField { field: field.to_owned(), old: old.into(), new: new.into(), kind: ChangedValueKind::Text }
     }
 }
 

@@ -20,7 +20,7 @@ use unicode_normalization::{UnicodeNormalization, is_nfc};
 
 use crate::excerpt;
 pub use currency::require_currency;
-pub use date::{DateOrder, date, moment};
+pub use date::{DateOrder, LEAP_YEAR, date, day_of_year, moment};
 pub use number::DecimalMark;
 use number::{ParsedNumber, is_digits, unsigned};
 pub use quantity::{StatedQuantity, quantity, unit};

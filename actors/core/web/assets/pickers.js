@@ -250,18 +250,18 @@ function fillIn(input, { value }) {
 }
 
 /**
- * A scanner ends a barcode with Enter. In a table that leads to the next cell, and takes the only thing that is found.
+ * A scanner ends a barcode with Enter. In a table that leads to the quantity or the next cell, and takes the only thing that is found.
  * @param {HTMLInputElement} input
  * @returns {Promise<void>}
  */
 async function finishCell(input) {
   const typed = input.value;
   if (typed.trim() === "") return;
-  input.closest("td")?.nextElementSibling?.querySelector("input")?.focus();
+  const others = [...(input.closest("tr")?.querySelectorAll("input") ?? [])].filter(({ type }) => type !== "hidden");
+  (others.find(({ name }) => name.endsWith(".quantity")) ?? others[others.indexOf(input) + 1])?.focus();
   const options = await fetchOptions(input.dataset.options ?? "", "find", [typed]);
-  const isCode = (await fetchOptions(input.dataset.options ?? "", "value", [typed])).length > 0;
   const isOwn = ownOffers(input).some(({ value }) => value === typed);
-  if (options.length === 1 && !isCode && !isOwn && input.value === typed) fillIn(input, options[0]);
+  if (options.length === 1 && !isOwn && input.value === typed) fillIn(input, options[0]);
 }
 
 /**
@@ -279,10 +279,6 @@ function suggest(input, options) {
   placeSuggestions();
 }
 
-// A page's own script offers options by this event.
-addEventListener("suggest", (event) => {
-  if (event instanceof CustomEvent && event.target instanceof HTMLInputElement) suggest(event.target, event.detail);
-});
 addEventListener("keydown", (event) => suggestions.press(event.key) && event.preventDefault(), { capture: true });
 addEventListener("input", () => suggestions.hide());
 addEventListener("focusout", () => {
@@ -290,6 +286,15 @@ addEventListener("focusout", () => {
   pickedValue = "";
 });
 addEventListener("scroll", placeSuggestions, { capture: true });
+
+/**
+ * Drops case, accents, apostrophes and hyphens, as the server does for what it finds.
+ * @param {string} text
+ * @returns {string}
+ */
+function folded(text) {
+  return text.toLowerCase().normalize("NFD").replace(/[\p{M}\p{Pd}'’‘ʼ`´]/gu, "");
+}
 
 let pickerCount = 0;
 
@@ -301,8 +306,8 @@ function attachOptions(field) {
   if (field instanceof HTMLInputElement && !field.dataset.separator) {
     Object.assign(field, { autocomplete: "off", role: "combobox", ariaExpanded: "false" });
     offerWhileTyping(field, field.dataset.options ?? "", (options) => {
-      const typed = field.value.toLowerCase();
-      const own = ownOffers(field).filter(({ value, label }) => `${value} ${label}`.toLowerCase().includes(typed));
+      const words = folded(field.value).split(" ");
+      const own = ownOffers(field).filter(({ value, label }) => words.every((word) => folded(`${value} ${label}`).includes(word)));
       suggest(field, [...own, ...options.filter((option) => own.every(({ value }) => value !== option.value))]);
     });
   } else if (field instanceof HTMLInputElement || field instanceof HTMLTextAreaElement) {
@@ -322,7 +327,7 @@ async function showNames(inputs) {
   const fetched = values.length > 0 ? await fetchOptions(inputs[0].dataset.options ?? "", "value", values) : [];
   const options = [...fetched, ...ownOffers(inputs[0])];
   for (const input of inputs) {
-    const name = input.nextElementSibling ?? input.insertAdjacentElement("afterend", create("small", {}));
+    const name = input.parentElement?.querySelector("small") ?? input.insertAdjacentElement("afterend", create("small", {}));
     if (name) name.textContent = options.find(({ value }) => value === input.value.trim())?.label ?? "";
   }
 }
@@ -334,11 +339,14 @@ for (const table of document.querySelectorAll("table")) {
     if (target instanceof HTMLInputElement && target.dataset.options) showNames([target]);
   });
   table.addEventListener("keydown", (event) => {
-    if (event.key !== "Enter" || !(event.target instanceof HTMLInputElement) || !event.target.dataset.options) return;
+    if (event.key !== "Enter" || !(event.target instanceof HTMLInputElement)) return;
     event.preventDefault();
-    finishCell(event.target);
+    const next = event.target.closest("tr")?.nextElementSibling?.querySelector("[data-options]");
+    if (event.target.dataset.options) finishCell(event.target);
+    else if (next instanceof HTMLInputElement) next.focus();
   });
-  showNames(inputs);
+  const unnamed = inputs.filter((input) => !input.parentElement?.querySelector("small"));
+  if (unnamed.length > 0) showNames(unnamed);
 }
 
 /** @type {(row: HTMLTableRowElement) => boolean} */

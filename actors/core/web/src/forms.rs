@@ -100,7 +100,10 @@ pub struct Field {
     is_wide: bool,
     picker: Option<picker::PickerBinding>,
     decimal_inputs: Vec<&'static str>,
+    reader: Option<TextReader>,
 }
+
+type TextReader = fn(&str) -> Result<Value, ValidationError>;
 
 impl Field {
     pub fn new(name: impl Into<String>, label: impl Into<String>, kind: FieldKind) -> Field {
@@ -121,6 +124,7 @@ impl Field {
             is_wide: false,
             picker: None,
             decimal_inputs: Vec::new(),
+            reader: None,
         }
     }
 
@@ -179,6 +183,15 @@ impl Field {
     pub fn optional(mut self) -> Field {
         self.optional = true;
         self
+    }
+
+    pub fn is_optional(&self) -> bool {
+        self.optional
+    }
+
+    /// Reads a text, or each line of several, with this function. It refuses with a text that takes `$given`.
+    pub fn read_by(self, reader: TextReader) -> Field {
+        Field { reader: Some(reader), ..self }
     }
 
     pub fn is_fixed(&self) -> bool {
@@ -275,8 +288,9 @@ pub fn read_json(
 pub fn refuse_invalid(l10n: &Localizer, fields: &[Field], errors: &[ValidationError]) -> HttpError {
     let refusal = |invalid: &ValidationError| {
         let reason = explain(l10n, invalid);
-        let label =
-            fields.iter().find(|field| field.name == invalid.field).map_or(&invalid.field, |field| &field.label);
+        // A program knows a field by its name.
+        let shown = fields.iter().find(|field| field.name == invalid.field && l10n.is_for_page());
+        let label = shown.map_or(&invalid.field, |field| &field.label);
         if label.is_empty() {
             HttpError::against_rules(as_sentence(&reason))
         } else {
@@ -345,6 +359,11 @@ fn is_no_tax(text: &str) -> bool {
     sheets::cell::vat(text).is_ok_and(|rate| rate == VatRate::None) && text.contains(char::is_alphabetic)
 }
 
+fn read_text<'a>(field: &Field, input: &'a str) -> Result<Value, InvalidInput<'a>> {
+    let Some(reader) = field.reader else { return Ok(input.into()) };
+    reader(input).map_err(|invalid| InvalidInput { key: invalid.key, input })
+}
+
 fn value<'a>(field: &Field, form_data: &'a FormData) -> Result<Value, InvalidInput<'a>> {
     let input = text(form_data, &field.name);
     let may_be_empty = matches!(
@@ -385,9 +404,9 @@ fn value<'a>(field: &Field, form_data: &'a FormData) -> Result<Value, InvalidInp
             .into(),
         FieldKind::TaxRate if is_no_tax(input) => "none".into(),
         FieldKind::TaxRate | FieldKind::Text | FieldKind::Password | FieldKind::Search | FieldKind::Moment => {
-            input.into()
+            read_text(field, input)?
         }
-        FieldKind::Texts => lines(input).map(Value::from).collect(),
+        FieldKind::Texts => lines(input).map(|line| read_text(field, line)).collect::<Result<_, _>>()?,
         FieldKind::Area => input.replace("\r\n", "\n").into(),
         FieldKind::Choice(choices) => match choices.iter().find(|choice| choice.value == input) {
             Some(choice) => choice.value.as_str().into(),

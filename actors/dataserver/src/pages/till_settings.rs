@@ -34,6 +34,7 @@ use self::shapes::SettingKind;
 use super::edit::{self, EditForm, HiddenInput, RemoveButton};
 use super::{CatalogueState, barcode_rules, failed};
 use crate::browse;
+use crate::invalid::InvalidRecord;
 use crate::publisher::edits::{RowEdit, RowVersion};
 use crate::requests::{PutTillSettings, SettingsKey};
 use crate::sections::{SECTIONS, SectionKind, find};
@@ -238,6 +239,10 @@ impl OpenSection {
         self.store.as_ref().map_or("", StoreId::as_str)
     }
 
+    fn key(&self) -> SettingsKey {
+        SettingsKey { section: self.kind.name.to_owned(), store: self.store.clone() }
+    }
+
     fn path(&self) -> String {
         format!("{PATH}/{}", self.kind.name)
     }
@@ -355,10 +360,15 @@ async fn edited_section(
             None => whole_section(l10n, open, form)?,
         })
     };
-    if let Some((part, value)) = open.part.as_ref().zip(value.as_ref()) {
-        open.kind.body(&value.to_string()).map_err(|invalid| part.refusal(l10n, &invalid))?;
+    let errors = value.as_ref().map(|value| open.kind.errors(&value.to_string())).unwrap_or_default();
+    if errors.is_empty() {
+        return Ok(value);
     }
-    Ok(value)
+    let refusal = |invalid| match &open.part {
+        Some(part) => part.refusal(l10n, &invalid),
+        None => InvalidRecord::Settings { key: open.key().to_string(), section: open.kind.name, invalid }.refusal(l10n),
+    };
+    Err(HttpError::of_fields(errors.into_iter().map(refusal).collect()))
 }
 
 fn whole_section(l10n: &Localizer, open: &OpenSection, form: Map<String, Value>) -> Result<Value, HttpError> {

@@ -4,9 +4,9 @@ use domain::item::check_code;
 use domain::limits::{AMOUNT_MAX, QUANTITY_MAX};
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::validation::{ValidationError, check_amount, check_count, check_range, is_plain};
+use domain::validation::{ValidationError, ValidationErrors, check_amount, check_count, check_range, is_plain};
 use domain::word::word_of;
-use domain::{loyalty, require, validation_error};
+use domain::{expect_that, loyalty, require, validation_error};
 use messages::codec::to_body;
 use messages::v1::settings::{
     CashRules, EntryLimits, KeyBindings, Logo, LogoError, Loyalty, QuickKeys, ReceiptText, Roles, SaleRules, TaxRules,
@@ -40,96 +40,120 @@ const HUNDREDTHS_MAX: u32 = 10_000;
 const LOYALTY_BYTES_MAX: usize = 500_000;
 
 pub(super) trait SectionCheck {
-    /// Return the first mistake found.
-    fn check(&self) -> Result<(), ValidationError>;
+    fn check(&self, errors: &mut ValidationErrors);
 }
 
 impl SectionCheck for Roles {
-    fn check(&self) -> Result<(), ValidationError> {
+    fn check(&self, errors: &mut ValidationErrors) {
         for (role, permissions) in &self.roles {
             let path = |field| format!("{}.{field}", word_of(role));
             let hundredths = permissions.discount_hundredths_max;
-            require!(hundredths <= HUNDREDTHS_MAX, path("discount_hundredths_max"), "bad-percent", given = hundredths);
-            check_amount(&path("voids_max"), permissions.voids_max, AMOUNT_MAX)?;
-            check_amount(&path("returns_without_receipt_max"), permissions.returns_without_receipt_max, AMOUNT_MAX)?;
+            expect_that!(
+                errors,
+                hundredths <= HUNDREDTHS_MAX,
+                path("discount_hundredths_max"),
+                "bad-percent",
+                given = hundredths
+            );
+            errors.note(check_amount(&path("voids_max"), permissions.voids_max, AMOUNT_MAX));
+            errors.note(check_amount(
+                &path("returns_without_receipt_max"),
+                permissions.returns_without_receipt_max,
+                AMOUNT_MAX,
+            ));
         }
-        Ok(())
     }
 }
 
 impl SectionCheck for CashRules {
-    fn check(&self) -> Result<(), ValidationError> {
-        check_amount("round_to", self.round_to, ROUND_TO_MAX)?;
-        check_amount("difference_max", self.difference_max, AMOUNT_MAX)?;
-        check_count("denominations", self.denominations.len(), DENOMINATIONS_MAX)?;
+    fn check(&self, errors: &mut ValidationErrors) {
+        errors.note(check_amount("round_to", self.round_to, ROUND_TO_MAX));
+        errors.note(check_amount("difference_max", self.difference_max, AMOUNT_MAX));
+        errors.note(check_count("denominations", self.denominations.len(), DENOMINATIONS_MAX));
         for worth in &self.denominations {
-            require!(worth.is_positive() && *worth <= AMOUNT_MAX, "denominations", "bad-denomination", given = worth);
+            expect_that!(
+                errors,
+                worth.is_positive() && *worth <= AMOUNT_MAX,
+                "denominations",
+                "bad-denomination",
+                given = worth
+            );
         }
         for pair in self.denominations.windows(2) {
-            require!(pair[0] > pair[1], "denominations", "bad-denomination-order", given = pair[0], other = pair[1]);
+            expect_that!(
+                errors,
+                pair[0] > pair[1],
+                "denominations",
+                "bad-denomination-order",
+                given = pair[0],
+                other = pair[1]
+            );
         }
-        Ok(())
     }
 }
 
 impl SectionCheck for EntryLimits {
-    fn check(&self) -> Result<(), ValidationError> {
-        check_amount("change_max", self.change_max, AMOUNT_MAX)?;
+    fn check(&self, errors: &mut ValidationErrors) {
+        errors.note(check_amount("change_max", self.change_max, AMOUNT_MAX));
         for (field, limit) in [("weight_max", self.weight_max), ("quantity_max", self.quantity_max)] {
             let fits = (Quantity::ZERO..=QUANTITY_MAX).contains(&limit);
-            require!(fits, field, "bad-range", given = limit, min = 0, max = QUANTITY_MAX);
+            expect_that!(errors, fits, field, "bad-range", given = limit, min = 0, max = QUANTITY_MAX);
         }
-        check_amount("price_max", self.price_max, AMOUNT_MAX)?;
-        check_amount("cash_movement_max", self.cash_movement_max, AMOUNT_MAX)
+        errors.note(check_amount("price_max", self.price_max, AMOUNT_MAX));
+        errors.note(check_amount("cash_movement_max", self.cash_movement_max, AMOUNT_MAX));
     }
 }
 
 impl SectionCheck for QuickKeys {
-    fn check(&self) -> Result<(), ValidationError> {
-        check_count("keys", self.keys.len(), QUICK_KEYS_MAX)?;
+    fn check(&self, errors: &mut ValidationErrors) {
+        errors.note(check_count("keys", self.keys.len(), QUICK_KEYS_MAX));
         for key in &self.keys {
-            check_code("keys", &key.item)?;
+            errors.note(check_code("keys", &key.item));
             let fits = is_plain(&key.label, LABEL_CHARS_MAX);
-            require!(fits, "keys", "bad-label", given = key.label, item = key.item, max = LABEL_CHARS_MAX);
+            expect_that!(errors, fits, "keys", "bad-label", given = key.label, item = key.item, max = LABEL_CHARS_MAX);
         }
-        Ok(())
     }
 }
 
 impl SectionCheck for KeyBindings {
-    fn check(&self) -> Result<(), ValidationError> {
-        check_count("bindings", self.bindings.len(), BINDINGS_MAX)?;
+    fn check(&self, errors: &mut ValidationErrors) {
+        errors.note(check_count("bindings", self.bindings.len(), BINDINGS_MAX));
         for (key, action) in &self.bindings {
-            require!(is_plain(key, KEY_CHARS_MAX), "bindings", "bad-key", given = key, max = KEY_CHARS_MAX);
+            expect_that!(errors, is_plain(key, KEY_CHARS_MAX), "bindings", "bad-key", given = key, max = KEY_CHARS_MAX);
             let fits = is_plain(action, ACTION_CHARS_MAX);
-            require!(fits, "bindings", "bad-action", given = action, key = key, max = ACTION_CHARS_MAX);
+            expect_that!(errors, fits, "bindings", "bad-action", given = action, key = key, max = ACTION_CHARS_MAX);
         }
-        Ok(())
     }
 }
 
 impl SectionCheck for TaxRules {
-    fn check(&self) -> Result<(), ValidationError> {
-        check_count("device_rates", self.device_rates.len(), RATES_MAX)?;
-        domain::tax::check_classes(&self.classes)
+    fn check(&self, errors: &mut ValidationErrors) {
+        errors.note(check_count("device_rates", self.device_rates.len(), RATES_MAX));
+        errors.note(domain::tax::check_classes(&self.classes));
     }
 }
 
 impl SectionCheck for ReceiptText {
-    fn check(&self) -> Result<(), ValidationError> {
-        check_range("columns", self.columns, COLUMNS)?;
+    fn check(&self, errors: &mut ValidationErrors) {
+        errors.note(check_range("columns", self.columns, COLUMNS));
         let is_known = self.language.is_empty() || LANGUAGES.contains(&self.language.as_str());
-        require!(is_known, "language", "bad-language", given = self.language);
-        check_receipt_note("header", &self.header)?;
-        check_receipt_note("footer", &self.footer)?;
-        self.logo.as_ref().map_or(Ok(()), check_logo)?;
+        expect_that!(errors, is_known, "language", "bad-language", given = self.language);
+        errors.note(check_receipt_note("header", &self.header));
+        errors.note(check_receipt_note("footer", &self.footer));
+        errors.note(self.logo.as_ref().map_or(Ok(()), check_logo));
 
-        let Some(template) = &self.template else { return Ok(()) };
-        require!(!template.trim().is_empty(), "template", "bad-template-empty");
+        let Some(template) = &self.template else { return };
+        expect_that!(errors, !template.trim().is_empty(), "template", "bad-template-empty");
         let bytes = template.len();
-        require!(bytes <= TEMPLATE_BYTES_MAX, "template", "bad-bytes", given = bytes, max = TEMPLATE_BYTES_MAX);
-        require!(!has_control_characters(template), "template", "bad-template-control");
-        Ok(())
+        expect_that!(
+            errors,
+            bytes <= TEMPLATE_BYTES_MAX,
+            "template",
+            "bad-bytes",
+            given = bytes,
+            max = TEMPLATE_BYTES_MAX
+        );
+        expect_that!(errors, !has_control_characters(template), "template", "bad-template-control");
     }
 }
 
@@ -162,21 +186,34 @@ fn check_logo(logo: &Logo) -> Result<(), ValidationError> {
 }
 
 impl SectionCheck for SaleRules {
-    fn check(&self) -> Result<(), ValidationError> {
+    fn check(&self, errors: &mut ValidationErrors) {
         let hours = self.marks_unchecked_hours_max;
         let days = self.return_days_max;
-        require!(hours <= HOURS_MAX, "marks_unchecked_hours_max", "bad-hours", given = hours, max = HOURS_MAX);
-        require!(days <= DAYS_MAX, "return_days_max", "bad-days", given = days, max = DAYS_MAX);
-        Ok(())
+        expect_that!(
+            errors,
+            hours <= HOURS_MAX,
+            "marks_unchecked_hours_max",
+            "bad-hours",
+            given = hours,
+            max = HOURS_MAX
+        );
+        expect_that!(errors, days <= DAYS_MAX, "return_days_max", "bad-days", given = days, max = DAYS_MAX);
     }
 }
 
 impl SectionCheck for Loyalty {
-    fn check(&self) -> Result<(), ValidationError> {
+    fn check(&self, errors: &mut ValidationErrors) {
         let bytes = to_body(self).len();
-        require!(bytes <= LOYALTY_BYTES_MAX, "programmes", "bad-loyalty-size", given = bytes, max = LOYALTY_BYTES_MAX);
-        loyalty::check_all(&self.programmes).map_err(|invalid| invalid.within("programmes", ": "))?;
-        self.gift.check().map_err(|invalid| invalid.within("gift", "."))?;
+        expect_that!(
+            errors,
+            bytes <= LOYALTY_BYTES_MAX,
+            "programmes",
+            "bad-loyalty-size",
+            given = bytes,
+            max = LOYALTY_BYTES_MAX
+        );
+        errors.note(loyalty::check_all(&self.programmes).map_err(|invalid| invalid.within("programmes", ": ")));
+        errors.note(self.gift.check().map_err(|invalid| invalid.within("gift", ".")));
 
         let limits = &self.cashier;
         for (field, limit) in [
@@ -184,8 +221,7 @@ impl SectionCheck for Loyalty {
             ("cashier.put_back_day_max", limits.put_back_day_max),
             ("cashier.gift_load_day_max", limits.gift_load_day_max),
         ] {
-            check_amount(field, limit.unwrap_or(Money::ZERO), AMOUNT_MAX)?;
+            errors.note(check_amount(field, limit.unwrap_or(Money::ZERO), AMOUNT_MAX));
         }
-        Ok(())
     }
 }

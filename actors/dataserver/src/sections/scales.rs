@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use domain::ids::StoreId;
 use domain::item::{GROUP_CHARS_MAX, check_code};
-use domain::validation::{ValidationError, check_count, is_plain};
+use domain::validation::{ValidationError, ValidationErrors, check_count, is_plain};
 use domain::{require, validation_error};
 use messages::v1::scales::{LabelValue, ScaleDepartment, ScaleDevice, ScaleModel, Scales};
 
@@ -24,40 +24,45 @@ const KEYS_MAX: usize = 1_000;
 const PREFIX_MAX: u8 = 99;
 
 impl SectionCheck for Scales {
-    fn check(&self) -> Result<(), ValidationError> {
-        check_count("departments", self.departments.len(), DEPARTMENTS_MAX)?;
-        let mut names = BTreeSet::new();
-        for department in &self.departments {
-            let name = &department.name;
-            let fits = name.is_empty() || is_plain(name, NAME_CHARS_MAX);
-            require!(fits, "departments", "bad-department", given = name, max = NAME_CHARS_MAX);
-            require!(names.insert(name), "departments", "bad-name-twice", given = name);
-            department.check().map_err(|invalid| invalid.within(&format!("departments.\"{name}\""), "."))?;
-        }
-
-        check_count("devices", self.devices.len(), DEVICES_MAX)?;
-        let mut taken_names = TakenInStores::default();
-        let mut taken_addresses = TakenInStores::default();
-        for device in &self.devices {
-            let ScaleDevice { name, in_store: store, department, .. } = device;
-            let address = checked_address(device)?;
-            require!(
-                department.is_empty() || names.contains(department),
-                "devices.department",
-                "bad-scale-department",
-                given = department,
-                scale = name
-            );
-            require!(taken_names.take(name.clone(), store.as_ref()), "devices.name", "bad-scale-twice", given = name);
-            require!(
-                taken_addresses.take(address, store.as_ref()),
-                "devices.address",
-                "bad-scale-twice",
-                given = device.address
-            );
-        }
-        Ok(())
+    /// A form has only one scale or department.
+    fn check(&self, errors: &mut ValidationErrors) {
+        errors.note(check_scales(self));
     }
+}
+
+fn check_scales(scales: &Scales) -> Result<(), ValidationError> {
+    check_count("departments", scales.departments.len(), DEPARTMENTS_MAX)?;
+    let mut names = BTreeSet::new();
+    for department in &scales.departments {
+        let name = &department.name;
+        let fits = name.is_empty() || is_plain(name, NAME_CHARS_MAX);
+        require!(fits, "departments", "bad-department", given = name, max = NAME_CHARS_MAX);
+        require!(names.insert(name), "departments", "bad-name-twice", given = name);
+        check_department(department).map_err(|invalid| invalid.within(&format!("departments.\"{name}\""), "."))?;
+    }
+
+    check_count("devices", scales.devices.len(), DEVICES_MAX)?;
+    let mut taken_names = TakenInStores::default();
+    let mut taken_addresses = TakenInStores::default();
+    for device in &scales.devices {
+        let ScaleDevice { name, in_store: store, department, .. } = device;
+        let address = checked_address(device)?;
+        require!(
+            department.is_empty() || names.contains(department),
+            "devices.department",
+            "bad-scale-department",
+            given = department,
+            scale = name
+        );
+        require!(taken_names.take(name.clone(), store.as_ref()), "devices.name", "bad-scale-twice", given = name);
+        require!(
+            taken_addresses.take(address, store.as_ref()),
+            "devices.address",
+            "bad-scale-twice",
+            given = device.address
+        );
+    }
+    Ok(())
 }
 
 /// It knows in which stores each text is used. `None` stands for all stores.
@@ -88,40 +93,42 @@ fn checked_address(device: &ScaleDevice) -> Result<String, ValidationError> {
     parsed.ok_or_else(|| validation_error!("devices.address", "bad-scale-address", given = sheets::excerpt(address)))
 }
 
-impl SectionCheck for ScaleDepartment {
-    fn check(&self) -> Result<(), ValidationError> {
-        check_count("groups", self.groups.len(), ROWS_MAX)?;
-        for group in &self.groups {
-            require!(is_plain(group, GROUP_CHARS_MAX), "groups", "bad-group", given = group);
-        }
-        check_count("items", self.items.len(), ROWS_MAX)?;
-        self.items.iter().try_for_each(|item| check_code("items", item))?;
-
-        for (field, prefix) in [("weight_prefix", self.weight_prefix), ("piece_prefix", self.piece_prefix)] {
-            require!(prefix <= PREFIX_MAX, field, "bad-scale-prefix", given = prefix);
-        }
-        let prefix = self.piece_prefix;
-        require!(prefix != self.weight_prefix, "piece_prefix", "bad-same-prefix", given = format!("{prefix:02}"));
-        // Scales count pounds in hundredths or thousandths, and a barcode does not say which.
-        require!(self.weight_unit.is_metric() || self.value == LabelValue::Sum, "value", "bad-pounds-in-barcode");
-
-        check_count("numbers", self.numbers.len(), ROWS_MAX)?;
-        let mut plus = BTreeSet::new();
-        let mut items = BTreeSet::new();
-        for number in &self.numbers {
-            check_code("numbers", &number.item)?;
-            require!(number.plu > 0, "numbers", "bad-plu");
-            require!(plus.insert(number.plu), "numbers", "bad-number-twice", given = number.plu);
-            require!(items.insert(&number.item), "numbers", "bad-item-twice", given = number.item);
-        }
-
-        check_count("hot_keys", self.hot_keys.len(), KEYS_MAX)?;
-        let mut keys = BTreeSet::new();
-        for key in &self.hot_keys {
-            check_code("hot_keys", &key.item)?;
-            require!(key.key > 0, "hot_keys", "bad-hot-key");
-            require!(keys.insert(key.key), "hot_keys", "bad-hot-key-twice", given = key.key);
-        }
-        Ok(())
+fn check_department(department: &ScaleDepartment) -> Result<(), ValidationError> {
+    check_count("groups", department.groups.len(), ROWS_MAX)?;
+    for group in &department.groups {
+        require!(is_plain(group, GROUP_CHARS_MAX), "groups", "bad-group", given = group);
     }
+    check_count("items", department.items.len(), ROWS_MAX)?;
+    department.items.iter().try_for_each(|item| check_code("items", item))?;
+
+    for (field, prefix) in [("weight_prefix", department.weight_prefix), ("piece_prefix", department.piece_prefix)] {
+        require!(prefix <= PREFIX_MAX, field, "bad-scale-prefix", given = prefix);
+    }
+    let prefix = department.piece_prefix;
+    require!(prefix != department.weight_prefix, "piece_prefix", "bad-same-prefix", given = format!("{prefix:02}"));
+    // Scales count pounds in hundredths or thousandths, and a barcode does not say which.
+    require!(
+        department.weight_unit.is_metric() || department.value == LabelValue::Sum,
+        "value",
+        "bad-pounds-in-barcode"
+    );
+
+    check_count("numbers", department.numbers.len(), ROWS_MAX)?;
+    let mut plus = BTreeSet::new();
+    let mut items = BTreeSet::new();
+    for number in &department.numbers {
+        check_code("numbers", &number.item)?;
+        require!(number.plu > 0, "numbers", "bad-plu");
+        require!(plus.insert(number.plu), "numbers", "bad-number-twice", given = number.plu);
+        require!(items.insert(&number.item), "numbers", "bad-item-twice", given = number.item);
+    }
+
+    check_count("hot_keys", department.hot_keys.len(), KEYS_MAX)?;
+    let mut keys = BTreeSet::new();
+    for key in &department.hot_keys {
+        check_code("hot_keys", &key.item)?;
+        require!(key.key > 0, "hot_keys", "bad-hot-key");
+        require!(keys.insert(key.key), "hot_keys", "bad-hot-key-twice", given = key.key);
+    }
+    Ok(())
 }

@@ -5,9 +5,9 @@ use db::json::to_json;
 use domain::customer_order::{CustomerOrder, CustomerOrderKind, OrderCustomer};
 use domain::loyalty::phone;
 use domain::quantity::Quantity;
-use domain::validation::ValidationError;
+use domain::validation::ValidationErrors;
 use domain::validation_error;
-use domain::{mail, require};
+use domain::{expect_that, mail};
 use serde::Deserialize;
 use serde_json::json;
 use sheets::cell;
@@ -75,14 +75,13 @@ pub(super) fn id_of(page: &OrdersPage, form: &Lenient<CustomerOrderForm>) -> Uui
 
 impl CustomerOrderForm {
     /// People may order what the store lacks. The order's page then says so.
-    pub(super) fn to_request(&self, page: &OrdersPage) -> Result<OrderRequest, ValidationError> {
-        require!(self.phone.is_empty() || phone::is_dialable(&self.phone), "phone", "bad-phone");
-        require!(
-            self.email.is_empty() || mail::is_address(&self.email),
-            "email",
-            "bad-email",
-            given = excerpt(&self.email)
-        );
+    pub(super) fn to_request(&self, page: &OrdersPage) -> Result<OrderRequest, OrderBookError> {
+        let mut errors = ValidationErrors::default();
+        let due = errors.note(parse_day("due", &self.due));
+        expect_that!(errors, self.phone.is_empty() || phone::is_dialable(&self.phone), "phone", "bad-phone");
+        let is_address = self.email.is_empty() || mail::is_address(&self.email);
+        expect_that!(errors, is_address, "email", "bad-email", given = excerpt(&self.email));
+
         let decimals = page.l10n.decimal_mark();
         let mut lines = Vec::with_capacity(self.lines.len());
         for (place, row) in (1_usize..).zip(&self.lines) {
@@ -90,10 +89,13 @@ impl CustomerOrderForm {
                 let figure = cell::figure(text, decimals)?;
                 Quantity::from_decimal_exact(figure)
                     .ok_or_else(|| validation_error!("", "bad-quantity", given = figure))
-            })?;
-            let price = cell::optional(&format!("{place}.price"), &row.price, |text| cell::price(text, decimals))?;
-            lines.push(RequestedLine { item: row.item.clone(), quantity: quantity.unwrap_or(Quantity::ONE), price });
+            });
+            let quantity = errors.note(quantity).unwrap_or(Quantity::ONE);
+            let price = cell::optional(&format!("{place}.price"), &row.price, |text| cell::price(text, decimals));
+            lines.push(RequestedLine { item: row.item.clone(), quantity, price: errors.note(price) });
         }
+        errors.or(()).map_err(OrderBookError::Invalid)?;
+
         Ok(OrderRequest {
             kind: CustomerOrderKind::ALL.into_iter().find(|kind| kind_word(*kind) == self.kind).unwrap_or_default(),
             store: self.store.clone(),
@@ -104,7 +106,7 @@ impl CustomerOrderForm {
                 address: self.address.clone(),
                 tax_number: self.tax_number.clone(),
             },
-            due: parse_day("due", &self.due)?,
+            due,
             reference: self.reference.clone(),
             note: self.note.clone(),
             lines,

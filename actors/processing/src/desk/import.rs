@@ -14,7 +14,7 @@ use domain::require;
 use domain::tender::Wallet;
 use domain::text::masked;
 use domain::validation::ValidationError;
-use imports::{ChangedField, ChangedRow, ImportReport, ImportWords, LISTED_MAX};
+use imports::{ChangedField, ChangedRow, ChangedValueKind, ImportReport, ImportWords, LISTED_MAX};
 use web::forms::explain;
 use web::texts::Localizer;
 
@@ -111,7 +111,11 @@ impl CustomerTally {
         let pairs = values(old.unwrap_or(&Customer::default())).into_iter().zip(values(&new));
         let differing = pairs.filter(|(old, new)| old != new);
         let mut fields = Vec::from_iter(differing.map(|((field, old), (_, new))| ChangedField {
-            is_number: field == CustomerField::CreditLimit,
+            kind: match field {
+                CustomerField::CreditLimit => ChangedValueKind::Number,
+                CustomerField::Birthday => ChangedValueKind::DayOfYear,
+                _ => ChangedValueKind::Text,
+            },
             ..ChangedField::text(field.name(), old, new)
         }));
         if is_new {

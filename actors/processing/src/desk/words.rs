@@ -6,11 +6,10 @@ use domain::limits::AMOUNT_MAX;
 use domain::money::Money;
 use domain::tender::Wallet;
 use domain::validation::ValidationError;
-use domain::validation_error;
 use domain::word::word_of;
 use runtime::clock::{Clock, SkippedTime};
 use serde::Serialize;
-use sheets::cell::DateOrder;
+use sheets::cell::{DateOrder, LEAP_YEAR};
 use web::texts::{Language, Localizer};
 
 use crate::machine::customer::{CardState, Customer, CustomerWallet};
@@ -23,9 +22,6 @@ pub const MONEY_ASSET: u32 = 643;
 pub const WALLETS: [Wallet; 5] = [Wallet::Points, Wallet::Gift, Wallet::Prepaid, Wallet::Credit, Wallet::Stamps];
 /// Longest text of an amount: twelve digits, a point, two decimals.
 const AMOUNT_CHARS_MAX: usize = 16;
-
-/// It has every birthday.
-const LEAP_YEAR: i32 = 2024;
 
 pub fn wallet_word(wallet: Wallet) -> &'static str {
     word_of(&wallet)
@@ -137,18 +133,7 @@ pub fn moment(text: &str, clock: &Clock) -> Result<(i64, Day), BadMoment> {
 
 /// Reads month and day from "02-29", or from a date with or without its year, such as "29 Feb" or "29/02/1980".
 pub fn birthday(text: &str, order: DateOrder) -> Result<(u32, u32), ValidationError> {
-    let without_year = |refusal| match sheets::cell::date(&format!("{}.{LEAP_YEAR}", text.trim_end_matches('.')), order)
-    {
-        Err(unclear) if unclear.key == "bad-cell-date-order" => {
-            Err(validation_error!("", "bad-cell-date-order", given = sheets::excerpt(text)))
-        }
-        read => read.or(Err(refusal)),
-    };
-    let month_first = text
-        .split_once('-')
-        .and_then(|(month, day)| NaiveDate::from_ymd_opt(LEAP_YEAR, month.parse().ok()?, day.parse().ok()?));
-    let date = month_first.map_or_else(|| sheets::cell::date(text, order).or_else(without_year), Ok)?;
-    Ok((date.month(), date.day()))
+    sheets::cell::day_of_year(text, order).map(|date| (date.month(), date.day()))
 }
 
 /// Writes a birthday for people, so that nobody takes its month for its day.

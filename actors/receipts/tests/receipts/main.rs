@@ -114,6 +114,7 @@ fn a_receipt_is_found_by_whatever_is_remembered_and_only_in_ones_own_stores() {
         for (query, why) in [
             ("time=noon", "Time: “noon” is not a time"),
             ("number=S1/1-9", "no receipt “S1/1-9”"),
+            ("number=1", "several receipts end in this number: S1/1-1, S2/1-1"),
             ("from=2026-06-09&to=2026-06-01", "after the last"),
         ] {
             let answer = admin.ask(Method::GET, &format!("/receipts?{query}")).send().await.expect("an answer");
@@ -159,6 +160,8 @@ fn a_receipt_is_found_by_whatever_is_remembered_and_only_in_ones_own_stores() {
             ("/receipts/S1/1/1", 200, 403),
             ("/receipts?store=S1", 200, 403),
             ("/receipts?number=S1/1-1", 303, 400),
+            ("/receipts?number=2", 303, 400),
+            ("/receipts?number=1-2", 303, 400),
             (&uid, 303, 400),
         ] {
             for (visitor, status) in [(&admin, allowed), (&nina, refused)] {

@@ -72,7 +72,10 @@ impl PendingCopy {
             self.floor.inbox = inbox.into();
         }
         if let Some(menu) = response.menu.take() {
-            self.menu = VersionedMenu::new(menu);
+            self.menu = match response.menu_version {
+                Some(version) => VersionedMenu { content: menu, version },
+                None => VersionedMenu::new(menu),
+            };
         }
     }
 }
@@ -268,7 +271,7 @@ impl OrderReplica {
         request.inbox = Some(copy.floor.inbox.version);
         request.routing = self.routing;
         request.has_named_taxes = true;
-        request.has_named_stations = true;
+        request.takes_menu_version = true;
         request.seen = self.seen.get(&self.ports.till).copied().unwrap_or(0);
 
         let mut response = self.call_server(&request).await?;

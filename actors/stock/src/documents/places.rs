@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use db::json::to_json;
 use db::{Executor, QueryExt};
 use domain::stock::document::{StockDocument, StockDocumentKind};
-use domain::text::name_form;
+use domain::text::is_same_name;
 use domain::validation_error;
 use sea_orm::{DbErr, FromQueryResult};
 use serde::{Deserialize, Serialize};
@@ -42,7 +42,7 @@ pub(crate) async fn of_store(db: &dyn Executor, store: &str) -> Result<StorePlac
 fn is_sales_floor(name: &str) -> bool {
     let is_its_name = |language| {
         let known = Localizer::new(&crate::TEXTS, language).tr("sales-floor");
-        name_form(&known) == name_form(name)
+        is_same_name(&known, name)
     };
     name.is_empty() || Language::ALL.into_iter().any(is_its_name)
 }

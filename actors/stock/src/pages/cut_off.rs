@@ -1,7 +1,6 @@
 //! A store server answers with this when the head office does not: the last known stock, and suggestions of items.
 
-use actix_web::Responder;
-use actix_web::{HttpRequest, HttpResponse};
+use actix_web::HttpResponse;
 use chrono::{DateTime, FixedOffset};
 use domain::quantity::Quantity;
 use sea_orm::DbErr;
@@ -16,7 +15,8 @@ use web::page::relay::RelayedRequest;
 use web::page_layout::{PageLayout, ROWS_SHOWN, Section};
 use web::report::ReportBuilder;
 
-use super::{DOCUMENTS, ITEM, SCAN_ITEMS, STOCK, WAITING, label, phone};
+use super::phone::ScanItemsQuery;
+use super::{DOCUMENTS, ITEM, SCAN_ITEMS, STOCK, WAITING, label};
 use crate::catalogue;
 use crate::rights::{HandleGoods, ViewQuantities};
 use crate::stores::{StockAtStore, copy, waiting};
@@ -33,11 +33,7 @@ struct CutOffQuery {
 }
 
 /// Returns `None` for what only the head office can answer. That includes files, whose readers expect its columns.
-pub(super) async fn answer(
-    page: &StorePage,
-    visit: &RelayedRequest,
-    request: &HttpRequest,
-) -> Result<Option<HttpResponse>, HttpError> {
+pub(super) async fn answer(page: &StorePage, visit: &RelayedRequest) -> Result<Option<HttpResponse>, HttpError> {
     let query: CutOffQuery = lenient::read(&visit.query);
     if visit.is_post || !query.format.is_empty() || !page.may(ViewQuantities) {
         return Ok(None);
@@ -46,9 +42,9 @@ pub(super) async fn answer(
     let searched = match visit.path.as_str() {
         ITEM => &query.item,
         STOCK | DOCUMENTS => &query.q,
-        SCAN_ITEMS if !query.q.is_empty() => {
-            let found = phone::suggestions(page.db(), page.visited_at().date_naive(), &query.q).await;
-            return Ok(Some(found.map_err(HttpError::internal)?.respond_to(request).map_into_boxed_body()));
+        SCAN_ITEMS => {
+            let search: ScanItemsQuery = lenient::read(&visit.query);
+            return search.search(page.db(), page.visited_at().date_naive()).await.map_err(HttpError::internal);
         }
         _ => return Ok(None),
     };

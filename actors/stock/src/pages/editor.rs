@@ -5,7 +5,6 @@ mod reading;
 
 use askama::Template;
 use chrono::{DateTime, FixedOffset};
-use db::json::to_json;
 use domain::stock::document::{SpreadRule, StockDocument, StockDocumentKind, WriteOffReason};
 use domain::validation::ValidationError;
 use domain::validation_error;
@@ -25,7 +24,6 @@ pub(super) use self::reading::{TypedLineReader, add_counts, read, set_matrix};
 use super::context::StockContext;
 use super::line_views::{ComparedDocument, LinePage};
 use super::{draft_notices, places, suppliers};
-use crate::catalogue::NamesByCode;
 use crate::documents::queries;
 use crate::rules::document::orders::OrderRest;
 use crate::{StockError, rows, setup};
@@ -161,17 +159,6 @@ fn has_column(kind: StockDocumentKind, column: &str) -> bool {
         "expires" => !matches!(kind, StockDocumentKind::Order | StockDocumentKind::Move) && !kind.changes_cost(),
         _ => true,
     }
-}
-
-#[derive(Template)]
-#[template(path = "lines.html")]
-struct NamesTemplate {
-    names: String,
-}
-
-/// Renders the script that suggests and names items in a form's table.
-pub(super) fn item_script(names: &NamesByCode) -> Result<String, StockError> {
-    Ok(NamesTemplate { names: to_json(names) }.render().map_err(rows::unreadable)?)
 }
 
 fn moment_text(context: &StockContext, document: &StockDocument) -> String {
@@ -328,7 +315,7 @@ async fn form_html(
         consent: render(consent.as_slice())?.trim().to_owned(),
         may_close_order,
     };
-    Ok(template.render().map_err(rows::unreadable)? + &item_script(&page.names)?)
+    Ok(template.render().map_err(rows::unreadable)?)
 }
 
 pub(super) async fn section(

@@ -331,7 +331,6 @@ async fn recipe(context: &StockContext, item: &str) -> Result<Section, StockErro
 
     if context.principal.may(ManageStock) {
         section.forms.push(recipe_form(context, &recipe));
-        section.html = super::editor::item_script(&names)?;
     }
     Ok(section.note(context.tr(note)))
 }
@@ -341,7 +340,7 @@ fn recipe_form(context: &StockContext, recipe: &Recipe) -> Form {
     let fields = vec![
         context.field("to_order", FieldKind::Flag),
         context.field("yields", FieldKind::Price),
-        context.field("parts", FieldKind::Rows(columns)),
+        context.field("parts", FieldKind::Rows(columns)).suggests_in("item", super::ITEM_OPTIONS),
     ];
     let parts: Vec<_> =
         recipe.parts.iter().map(|(item, quantity)| json!({ "item": item, "quantity": quantity })).collect();

@@ -14,6 +14,7 @@ use sea_orm::DbErr;
 use serde::{Deserialize, Serialize};
 use web::body::BufferedBody;
 use web::forms::lenient::Lenient;
+use web::forms::picker::{OPTIONS_MAX, PickerOption, PickerQuery};
 use web::page::Page;
 use web::routes::api::JsonResponse;
 use web::routes::{GuardedRoute, get};
@@ -26,7 +27,7 @@ use super::{
     API_SCANS, PageResult, SCAN, SCAN_ITEMS, STOCK, StockBackend, document, error_message, json_response, parse_json,
 };
 use crate::StockError;
-use crate::catalogue::{self, IndexedItem, NamesByCode};
+use crate::catalogue::{self, IndexedItem, ItemFinder, NamesByCode};
 use crate::rights::HandleGoods;
 use crate::scans::{BATCH_MAX, CountScan, ScanOutcome};
 
@@ -39,6 +40,9 @@ const SUGGESTIONS_MAX: usize = 20;
 pub(super) struct ScanItemsQuery {
     q: String,
     after: String,
+    #[serde(rename = "picker")]
+    is_picker: bool,
+    picked: PickerQuery,
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -60,7 +64,7 @@ struct TakenScan {
     total: String,
 }
 
-pub(super) fn assets() -> [GuardedRoute; 6] {
+pub(super) fn assets() -> [GuardedRoute; 5] {
     macro_rules! asset {
         ($name:literal, $kind:literal) => {
             get(concat!("/stock/", $name), Some(HandleGoods), |route| {
@@ -75,7 +79,6 @@ pub(super) fn assets() -> [GuardedRoute; 6] {
         asset!("scan.js", "text/javascript"),
         asset!("bars.js", "text/javascript"),
         asset!("offline.js", "text/javascript"),
-        asset!("lines.js", "text/javascript"),
         asset!("scan.css", "text/css"),
         asset!("lines.css", "text/css"),
     ]
@@ -115,10 +118,10 @@ pub(super) async fn items(
     page: Page<HandleGoods, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
     query: Query<Lenient<ScanItemsQuery>>,
-) -> PageResult<ItemsResponse> {
+) -> PageResult {
     let context = &StockContext::new(page.erase_right(), SCAN_ITEMS, view);
-    if !query.q.is_empty() {
-        return Ok(suggestions(context.db(), context.today(), &query.q).await?);
+    if let Some(answer) = query.search(context.db(), context.today()).await? {
+        return Ok(answer);
     }
 
     let mut found = catalogue::items_after(context.db(), &query.after, PAGE_ITEMS).await?;
@@ -130,16 +133,46 @@ pub(super) async fn items(
     Ok(items_response(&found))
 }
 
-pub(super) async fn suggestions(db: &dyn Executor, today: NaiveDate, text: &str) -> Result<ItemsResponse, DbErr> {
-    let filter = catalogue::search_filter(db, today, text).await?;
-    Ok(items_response(&catalogue::search(db, filter, SUGGESTIONS_MAX).await?))
+impl ScanItemsQuery {
+    /// Returns `None` if it is neither a search nor a picker's question.
+    pub(super) async fn search(&self, db: &dyn Executor, today: NaiveDate) -> Result<Option<HttpResponse>, DbErr> {
+        if self.is_picker {
+            return Ok(Some(HttpResponse::Ok().json(picker_options(db, today, &self.picked).await?)));
+        }
+        if self.q.is_empty() {
+            return Ok(None);
+        }
+        let filter = catalogue::search_filter(db, today, &self.q).await?;
+        Ok(Some(items_response(&catalogue::search(db, filter, SUGGESTIONS_MAX).await?)))
+    }
+}
+
+/// A barcode stays as it was scanned, because it may stand for a pack or carry a weight.
+async fn picker_options(db: &dyn Executor, today: NaiveDate, query: &PickerQuery) -> Result<Vec<PickerOption>, DbErr> {
+    let finder = ItemFinder::new(db, today).await?;
+    let mut options = Vec::new();
+    for text in query.values().iter().map(String::as_str).chain([query.find()]).filter(|text| !text.is_empty()) {
+        if let Some(found) = finder.find(text).await? {
+            let label = NamesByCode::of(db, vec![&found.item]).await?.get(&found.item).to_owned();
+            options.push(PickerOption { value: text.to_owned(), label, note: found.item });
+        }
+    }
+    if query.values().is_empty() {
+        let filter = catalogue::search_filter(db, today, query.find()).await?;
+        let mut others = catalogue::search(db, filter, OPTIONS_MAX).await?;
+        others.retain(|item| options.iter().all(|option| option.note != item.code));
+        options.extend(others.into_iter().map(|item| PickerOption {
+            value: item.code.clone(),
+            label: item.name,
+            note: item.code,
+        }));
+    }
+    Ok(options)
 }
 
 /// The scripts read each item as an array.
-pub(super) type ItemsResponse = JsonResponse<Vec<[&'static String; 3]>>;
-
-fn items_response(items: &[IndexedItem]) -> ItemsResponse {
-    json_response(&Vec::from_iter(items.iter().map(|item| [&item.code, &item.name, &item.barcodes])))
+fn items_response(items: &[IndexedItem]) -> HttpResponse {
+    HttpResponse::Ok().json(Vec::from_iter(items.iter().map(|item| [&item.code, &item.name, &item.barcodes])))
 }
 
 pub(super) async fn scans(

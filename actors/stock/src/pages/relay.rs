@@ -55,7 +55,7 @@ async fn forward(page: Page<ViewLevels, StockAtStore>, request: HttpRequest, pay
     let relayed = RelayedRequest::new(&page.site, &page.principal, &request, &body);
     let answer = page_relay::ask::<StockPageRpc>(&page.upstream, &relayed, &body.bytes).await;
     if matches!(answer.header, RelayHeader::Refused(RelayRefusal::NoLine, _))
-        && let Some(own) = cut_off::answer(&page, &relayed, &request).await?
+        && let Some(own) = cut_off::answer(&page, &relayed).await?
     {
         return Ok(own);
     }

@@ -21,7 +21,7 @@ use web::report::ReportBuilder;
 
 use super::context::parse_day;
 use super::cut_off::StorePage;
-use super::editor::{LineRow, TypedLineReader, item_script};
+use super::editor::{LineRow, TypedLineReader};
 use super::{STOCK, WAITING, error_message, label};
 use crate::StockError;
 use crate::catalogue::NamesByCode;
@@ -75,7 +75,7 @@ async fn draw(page: &StorePage, flash: Flash) -> HttpResult {
 
 async fn sections(page: &StorePage) -> Result<Vec<Section>, StockError> {
     let suppliers = copy::lists(page.db()).await?.suppliers;
-    let mut sections = vec![entry_section(page, &suppliers)?];
+    let mut sections = vec![entry_section(page, &suppliers)];
     for listed in waiting::list(page.db()).await? {
         sections.push(delivery_section(page, &listed, &suppliers).await?);
     }
@@ -85,11 +85,11 @@ async fn sections(page: &StorePage) -> Result<Vec<Section>, StockError> {
     Ok(sections)
 }
 
-fn entry_section(page: &StorePage, suppliers: &BTreeMap<String, String>) -> Result<Section, StockError> {
+fn entry_section(page: &StorePage, suppliers: &BTreeMap<String, String>) -> Section {
     let mut section = Section::new(page.tr("waiting-enter"));
     section.links.push((page.tr("tab-stock"), STOCK.to_owned()));
     if suppliers.is_empty() {
-        return Ok(section.note(page.tr("waiting-no-suppliers")));
+        return section.note(page.tr("waiting-no-suppliers"));
     }
 
     let mut choices = Vec::from_iter(suppliers.iter().map(|(id, name)| choice(id, name)));
@@ -102,12 +102,13 @@ fn entry_section(page: &StorePage, suppliers: &BTreeMap<String, String>) -> Resu
         field("supplier", FieldKind::Choice(choices)),
         field("reference", FieldKind::Text),
         field("invoice_day", FieldKind::Day),
-        field("lines", FieldKind::Rows(columns)).help(page.tr("waiting-lines-help")),
+        field("lines", FieldKind::Rows(columns))
+            .suggests_in("item", super::ITEM_OPTIONS)
+            .help(page.tr("waiting-lines-help")),
     ];
     let form = Form::post("", WAITING, vec![button("enter", page.tr("waiting-save"))]);
     section.forms.push(form.fields(fields));
-    section.html = item_script(&NamesByCode::default())?;
-    Ok(section.note(page.tr("waiting-note")))
+    section.note(page.tr("waiting-note"))
 }
 
 async fn delivery_section(

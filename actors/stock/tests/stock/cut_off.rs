@@ -122,6 +122,9 @@ fn a_store_without_its_line_shows_its_last_stock_with_its_age_also_after_a_resta
         assert_eq!(table_text(&local, "/stock/item?item=BREAD").await, "BREAD Bread 0");
         assert_eq!(table_text(&local, "/stock?q=nail+2099").await, "N2099 Nail N2099 1");
         assert_eq!(local.json("/stock/scan/items?q=brea").await[0][0], "BREAD");
+        assert_eq!(local.json("/stock/scan/items?picker=true&find=brea").await[0]["value"], "BREAD");
+        let scanned = local.json("/stock/scan/items?picker=true&find=4600000000015").await;
+        assert_eq!(scanned, serde_json::json!([{ "value": "4600000000015", "label": "Milk", "note": "MILK" }]));
         for path in ["/stock?format=json", "/stock/reports", "/api/v1/stock/levels"] {
             assert_eq!(status(&local, path).await, 503, "{path}");
         }

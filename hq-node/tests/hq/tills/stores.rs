@@ -180,7 +180,6 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         GET /stock/scan.js
         GET /stock/bars.js
         GET /stock/offline.js
-        GET /stock/lines.js
         GET /stock/scan.css
         GET /stock/lines.css
         GET /customer-orders

@@ -39,6 +39,13 @@ async fn an_item_picks_its_class_from_a_list_and_the_classes_outlive_the_old_for
     assert_eq!(put("Food").await.0, 200);
     assert_eq!(tax_of(&office, "2").await, json!(["food", "none"]));
 
+    let form = OpenForm::at(&office, "/tills/settings/tax").await.with("default_vat", "much");
+    let form = form.with("device_rates", "20\nsome").refused(&office, 422, "is not a VAT rate").await;
+    assert_eq!(form.page.matches("aria-invalid").count(), 2, "{}", form.page);
+    let form = OpenForm::at(&office, "/tills/settings/sale").await.with("return_days_max", "4000");
+    let form = form.with("marks_unchecked_hours_max", "9000").refused(&office, 422, "4000").await;
+    assert_eq!(form.page.matches("aria-invalid").count(), 2, "{}", form.page);
+
     OpenForm::at(&office, "/tills/settings/tax").await.with("price_vat", "added").save(&office).await;
     let (_, rules) = office.json(Method::GET, RULES, json!(null)).await;
     assert_eq!([&rules["price_vat"], &rules["classes"]], [&json!("added"), &classes]);

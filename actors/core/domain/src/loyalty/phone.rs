@@ -10,12 +10,12 @@ use crate::country::{Country, PhoneFormat};
 /// Length of a phone number without country code and trunk prefix. Shorter ones are too easily taken for cards.
 const NATIONAL_DIGITS: RangeInclusive<usize> = 9..=11;
 /// Ireland's landlines have this many. Such a number counts only behind a zero, or behind [`SHORT_NUMBERS_COUNTRY`].
-const SHORT_NATIONAL_DIGITS: usize = 8;
+const SHORT_NATIONAL_DIGITS: RangeInclusive<usize> = 7..=8;
 const SHORT_NUMBERS_COUNTRY: &str = "353";
 /// Length of a phone number that is written in digits only. Thirteen digits are usually a card's barcode.
 const PLAIN_DIGITS: RangeInclusive<usize> = 9..=12;
-/// A local number has at least so many digits, and an international one with its prefix at most so many.
-const DIALLED_DIGITS: RangeInclusive<usize> = 5..=18;
+/// A local number has at least so many digits.
+const DIALLED_DIGITS_MIN: usize = 5;
 /// Country codes of two digits (ITU-T E.164). 1 and 7 have one digit, all others three.
 const TWO_DIGIT_COUNTRIES: [RangeInclusive<u8>; 13] = [
     20..=20,
@@ -41,8 +41,8 @@ struct Phone<'a> {
 impl<'a> Phone<'a> {
     fn read(digits: &'a str) -> Option<Phone<'a>> {
         let (country, national) = match (digits.len(), digits.as_bytes()) {
-            (13.., [b'0', b'0', b'1'..=b'9', ..]) => split_country(&digits[2..]),
-            (9..=12, [b'0', ..]) => (None, &digits[1..]),
+            (12.., [b'0', b'0', b'1'..=b'9', ..]) => split_country(&digits[2..]),
+            (8..13, [b'0', ..]) => (None, &digits[1..]),
             (9 | 10, [b'2'..=b'9', ..]) => (None, digits),
             // The trunk prefix 8: with a zero in Belarus and formerly Ukraine, alone in Russia and Kazakhstan.
             (11, [b'8', b'0', ..]) => (None, &digits[2..]),
@@ -51,7 +51,7 @@ impl<'a> Phone<'a> {
             _ => return None,
         };
         let is_short =
-            national.len() == SHORT_NATIONAL_DIGITS && country.is_none_or(|code| code == SHORT_NUMBERS_COUNTRY);
+            SHORT_NATIONAL_DIGITS.contains(&national.len()) && country.is_none_or(|code| code == SHORT_NUMBERS_COUNTRY);
         let is_phone = (NATIONAL_DIGITS.contains(&national.len()) || is_short) && !national.starts_with('0');
         is_phone.then_some(Phone { country, national })
     }
@@ -82,9 +82,16 @@ pub fn digits(number: &str) -> Option<String> {
     (!digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit())).then_some(digits)
 }
 
-/// Tells whether a text that somebody has given as a phone has the digits of one, and nothing else but punctuation.
-pub fn is_dialable(number: &str) -> bool {
-    digits(number).is_some_and(|digits| DIALLED_DIGITS.contains(&digits.len()))
+/// Returns the [`digits`]. A short Irish number keeps its plus as "00", because it has as many digits as an American one.
+fn dialled_digits(number: &str) -> Option<String> {
+    let digits = digits(number)?;
+    let is_short = number.contains('+') && digits.len() == 10 && digits.starts_with(SHORT_NUMBERS_COUNTRY);
+    Some(if is_short { format!("00{digits}") } else { digits })
+}
+
+/// Tells whether a text that somebody has given as a phone has the digits of one. Words such as "ext." may be among them.
+pub fn is_dialable(text: &str) -> bool {
+    text.chars().filter(char::is_ascii_digit).count() >= DIALLED_DIGITS_MIN
 }
 
 pub fn may_be_phone(number: &str) -> bool {
@@ -93,7 +100,7 @@ pub fn may_be_phone(number: &str) -> bool {
 
 /// Whether two texts are one card or phone number.
 pub fn same(one: &str, other: &str) -> bool {
-    let (Some(first), Some(second)) = (digits(one), digits(other)) else { return one == other };
+    let (Some(first), Some(second)) = (dialled_digits(one), dialled_digits(other)) else { return one == other };
     match (Phone::read(&first), Phone::read(&second)) {
         (Some(one), Some(other)) => {
             one.national == other.national && one.country.zip(other.country).is_none_or(|(one, other)| one == other)
@@ -105,7 +112,7 @@ pub fn same(one: &str, other: &str) -> bool {
 /// A key for indexes: numbers that are the [`same`] have the same ending. `None` for a text without [`digits`].
 pub fn ending(number: &str) -> Option<u32> {
     let digits = digits(number)?;
-    digits[digits.len().saturating_sub(SHORT_NATIONAL_DIGITS)..].parse().ok()
+    digits[digits.len().saturating_sub(*SHORT_NATIONAL_DIGITS.start())..].parse().ok()
 }
 
 /// Whether a stored number is just the digits of a card, so that nobody looks for it by other digits.
@@ -194,6 +201,8 @@ mod tests {
         for way in ["+353 91 555123", "00353 91 555 123", "091555123"] {
             assert!(same("(091) 555123", way) && ending("(091) 555123") == ending(way), "{way}");
         }
+        assert!(same("022 12345", "+353 22 12345") && ending("022 12345") == ending("+353 22 12345"));
+        assert!(!same("022 12345", "353-221-2345"));
         assert!(!same("091555123", "91555123") && !same("091555123", "+372 91555123"));
     }
 

@@ -1,10 +1,11 @@
 //! The tables of the rows that an import adds and changes.
 
+use sheets::cell::{DateOrder, day_of_year};
 use web::table::{Cell, Table, TableOf};
 use web::texts::NOTHING;
 
 use super::ListedChanges;
-use crate::{ChangedField, ChangedRow, ImportReport, ImportWords};
+use crate::{ChangedField, ChangedRow, ChangedValueKind, ImportReport, ImportWords};
 
 /// This many fields get a column each. The rest share the last one.
 const FIELD_COLUMNS_MAX: usize = 6;
@@ -41,7 +42,8 @@ fn table(words: &ImportWords, caption: String, rows: Vec<&ChangedRow>) -> Table 
             change.map(|change| change_text(words, change)).unwrap_or_default()
         };
         let title = words.label(&column.field);
-        table = if column.is_number { table.number(title, cell) } else { table.text(title, cell) };
+        table =
+            if column.kind == ChangedValueKind::Number { table.number(title, cell) } else { table.text(title, cell) };
     }
     if has_others {
         table = table.text(words.tr("import-other-fields"), |row| {
@@ -57,8 +59,13 @@ fn change_text(words: &ImportWords, change: &ChangedField) -> String {
     let value = |text: &str| match text {
         "" => NOTHING.to_owned(),
         "yes" | "no" | "none" => words.tr(text),
-        _ if change.is_number => words.l10n.number(text),
-        _ => text.to_owned(),
+        _ => match change.kind {
+            ChangedValueKind::Text => text.to_owned(),
+            ChangedValueKind::Number => words.l10n.number(text),
+            ChangedValueKind::DayOfYear => {
+                day_of_year(text, DateOrder::Unknown).map_or_else(|_| text.to_owned(), |day| words.l10n.short_day(day))
+            }
+        },
     };
     if change.old.is_empty() {
         value(&change.new)

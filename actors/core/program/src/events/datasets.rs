@@ -10,6 +10,8 @@ use link::datasets::{self, encoded};
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
 use sea_orm::DbErr;
+use serde::Serialize;
+use serde_json::{Value, json};
 
 use super::{Event, EventPublisher};
 use crate::feature::NodeContext;
@@ -23,9 +25,17 @@ const GATHER_FOR: Duration = Duration::from_millis(500);
 const POLL_INTERVAL: Duration = Duration::from_secs(60);
 
 /// Holds the keys of at most 1,000 rows.
-pub struct ChangedRows {
-    pub changed: Vec<String>,
-    pub removed: Vec<String>,
+#[derive(Serialize)]
+pub struct ChangedRows<Key = String> {
+    pub changed: Vec<Key>,
+    pub removed: Vec<Key>,
+}
+
+impl<Key: Serialize> ChangedRows<Key> {
+    /// Is the [`Event::after_restore`] of such keys: any of the rows may be back, or gone.
+    pub fn all_as_changed(&self) -> Value {
+        json!(ChangedRows { changed: self.changed.iter().chain(&self.removed).collect(), removed: Vec::new() })
+    }
 }
 
 pub trait RowsEvent: Event + From<ChangedRows> + 'static {

@@ -11,6 +11,7 @@ use sea_orm::DbErr;
 use serde::Serialize;
 use serde_json::{Value, json};
 use uuid::Uuid;
+use web::forms::FieldKind;
 use web::forms::{self, Field, FormData};
 use web::http_error::HttpError;
 use web::page::AppState;
@@ -106,6 +107,11 @@ fn typed<R: Record>(stored: &Value) -> Result<R, HttpError> {
     own_fields(stored).map_err(HttpError::internal)
 }
 
+/// An empty field keeps a secret, so this one removes it.
+fn removal_flag(secret: &str) -> String {
+    format!("remove_{secret}")
+}
+
 impl<R: Record> RecordBook for Records<R> {
     type Right = R::Right;
     type Shown = StoredRecord<R>;
@@ -131,11 +137,16 @@ impl<R: Record> RecordBook for Records<R> {
         let for_editing = |field: Field| {
             let is_kept =
                 is_secret(&field.name) && before.stored[&field.name].as_str().is_some_and(|text| !text.is_empty());
-            if is_kept { field.optional().help(page.tr("record-secret-kept")) } else { field }
+            if !is_kept {
+                return vec![field];
+            }
+            let label = page.l10n.tr_with("record-secret-remove", [("field", field.label.as_str().into())]);
+            let removal = field.is_optional().then(|| Field::new(removal_flag(&field.name), label, FieldKind::Flag));
+            [field.optional().help(page.tr("record-secret-kept"))].into_iter().chain(removal).collect()
         };
         let mut values = json!(record);
         values.as_object_mut().into_iter().for_each(|fields| fields.retain(|name, _| !is_secret(name)));
-        let fields = R::fields(page).into_iter().map(for_editing).collect();
+        let fields = R::fields(page).into_iter().flat_map(for_editing).collect();
         Ok(RecordSheet { fields, values, notes: Vec::new(), actions: record.actions(&page.l10n) })
     }
 
@@ -145,7 +156,8 @@ impl<R: Record> RecordBook for Records<R> {
         mut fields: RecordFields,
     ) -> Result<RecordState, HttpError> {
         for name in R::LIST.secrets {
-            if fields.get(*name).is_none_or(Value::is_null) {
+            let is_removed = fields.remove(&removal_flag(name)) == Some(Value::Bool(true));
+            if !is_removed && fields.get(*name).is_none_or(Value::is_null) {
                 fields.insert((*name).to_owned(), subject.stored()[*name].clone());
             }
         }

@@ -25,6 +25,9 @@ const MONTHS: [&str; 12] = [
 /// Two-digit years below this are of the 2000s, as in Excel.
 const CENTURY_PIVOT: i32 = 30;
 
+/// A day without a year gets this one, which has a 29 February.
+pub const LEAP_YEAR: i32 = 2024;
+
 /// Whether a file writes `31/01/2026` or `01/31/2026`, by its dates that have only one reading.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum DateOrder {
@@ -82,15 +85,28 @@ fn date_of(year: &str, month: &str, day: &str) -> Option<NaiveDate> {
 /// `2026-01-31`, `31.01.2026`, `1/31/2026`, `31 января 2026 г.` or `Jan 31, 2026`; a time after it is ignored.
 /// `01/02/2026` is refused unless the order is known.
 pub fn date(cell: &str, order: DateOrder) -> Result<NaiveDate, ValidationError> {
+    read_date(cell, order, None)
+}
+
+/// Reads a [`date`] whose year may be left out, such as `29 Feb`. It then lies in [`LEAP_YEAR`].
+/// `02-29` has its month first in every country, as the end of `2024-02-29` has.
+pub fn day_of_year(cell: &str, order: DateOrder) -> Result<NaiveDate, ValidationError> {
+    let year = LEAP_YEAR.to_string();
+    let month_first = cell.split_once('-').and_then(|(month, day)| date_of(&year, month, day));
+    month_first.map_or_else(|| read_date(cell, order, Some(&year)), Ok)
+}
+
+fn read_date(cell: &str, order: DateOrder, default_year: Option<&str>) -> Result<NaiveDate, ValidationError> {
     let text = folded(cell);
-    let parts: Vec<&str> = text.split(['-', '.', '/', ',', ' ']).filter(|part| !part.is_empty()).take(3).collect();
+    let parts = text.split(['-', '.', '/', ',', ' ']).filter(|part| !part.is_empty());
+    let parts: Vec<&str> = parts.chain(default_year).take(3).collect();
     let [first, second, third] = parts[..] else { return Err(refused("bad-date", cell)) };
     let third = third.split(['t', 'г', 'р']).next().unwrap_or(third);
     let date = if first.len() == 4 && month_named(first).is_none() {
         date_of(first, second, third)
     } else {
         match (date_of(third, second, first), date_of(third, first, second)) {
-            (day_first, _) if text.starts_with(&format!("{first}.{second}.")) => day_first,
+            (day_first, _) if format!("{text}.").starts_with(&format!("{first}.{second}.")) => day_first,
             (Some(one), Some(other)) if one != other => match order {
                 DateOrder::DayFirst => Some(one),
                 DateOrder::MonthFirst => Some(other),

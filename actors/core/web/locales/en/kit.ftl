@@ -196,3 +196,4 @@ form-optional = optional
 form-choose = Choose…
 record-in-file = From the settings file
 record-title = Name in lists
+record-secret-remove = Remove what is stored as “{ $field }”

@@ -36,4 +36,4 @@ bad-sheet-size = the file is larger than { $max } MB: split it
 bad-sheet-unpacked = the workbook is too large when unpacked: split it, or save the sheet as CSV
 bad-sheet-unreadable = the file cannot be read: { $why }
 bad-email = “{ $given }” is not one email address
-bad-phone = a phone number has 5 to 18 digits, and no letters
+bad-phone = a phone number has at least five digits

@@ -200,3 +200,4 @@ form-optional = необязательно
 form-choose = Выберите…
 record-in-file = Из файла настроек
 record-title = Название в списках
+record-secret-remove = Удалить сохранённое значение поля «{ $field }»

@@ -200,3 +200,4 @@ form-optional = необов’язково
 form-choose = Виберіть…
 record-in-file = З файлу налаштувань
 record-title = Назва в списках
+record-secret-remove = Видалити збережене значення поля «{ $field }»

@@ -1,12 +1,12 @@
 //! The form of each section: its fields, and conversion to and from the section's JSON.
 
-use domain::item;
+use domain::item::ItemFieldKind;
 use domain::rights::TillRight;
 use messages::v1::catalogue::OperatorRole;
 use messages::v1::settings::Roles;
 use serde_json::{Map, Value, json};
 use web::forms::picker::ITEM_OPTIONS;
-use web::forms::{Field, FieldKind, choice, explain};
+use web::forms::{Field, FieldKind, choice};
 use web::http_error::HttpError;
 use web::texts::Localizer;
 
@@ -33,6 +33,8 @@ pub fn fields(l10n: &Localizer, section: &str) -> Vec<Field> {
     let one_of = |values: &[&'static str]| FieldKind::Choice(choices(l10n, values.iter().copied()));
     let rows =
         |columns: [(&str, &str); 2]| FieldKind::Rows(columns.map(|(name, title)| choice(name, l10n.tr(title))).into());
+    let read_quantity = |text: &str| import::read(ItemFieldKind::Weight, text);
+    let read_rate = |text: &str| import::read(ItemFieldKind::Vat, text);
     match section {
         "roles" => ROLES.into_iter().flat_map(|(_, name)| role(l10n, name)).collect(),
         "cash" => vec![
@@ -45,8 +47,8 @@ pub fn fields(l10n: &Localizer, section: &str) -> Vec<Field> {
         ],
         "limits" => vec![
             field("change_max", FieldKind::Limit),
-            field("weight_max", FieldKind::Text),
-            field("quantity_max", FieldKind::Text),
+            field("weight_max", FieldKind::Text).read_by(read_quantity),
+            field("quantity_max", FieldKind::Text).read_by(read_quantity),
             field("price_max", FieldKind::Limit),
             field("cash_movement_max", FieldKind::Limit),
         ],
@@ -60,8 +62,8 @@ pub fn fields(l10n: &Localizer, section: &str) -> Vec<Field> {
         "tax" => vec![
             field("price_vat", one_of(&["included", "added"])),
             field("vat_rounding", one_of(&["line", "group", "combined"])),
-            field("default_vat", FieldKind::TaxRate),
-            field("device_rates", FieldKind::Texts).optional(),
+            field("default_vat", FieldKind::TaxRate).read_by(read_rate),
+            field("device_rates", FieldKind::Texts).optional().read_by(read_rate),
         ],
         "quick_keys" => vec![
             field("keys", rows([("item", "quick-keys-item"), ("label", "quick-keys-label")]))
@@ -142,13 +144,7 @@ pub fn from_form(l10n: &Localizer, section: &str, mut form: Map<String, Value>) 
         }
         "tax" | "limits" => {
             form.retain(|_, value| !value.is_null() && *value != json!([]));
-            for (name, value) in &mut form {
-                match name.as_str() {
-                    "default_vat" | "device_rates" => normalise(l10n, item::ItemFieldKind::Vat, value)?,
-                    "weight_max" | "quantity_max" => normalise(l10n, item::ItemFieldKind::Weight, value)?,
-                    _ => {}
-                }
-            }
+
             Ok(Value::Object(form))
         }
         _ => Ok(Value::Object(form)),
@@ -192,18 +188,6 @@ fn bindings_from_form(l10n: &Localizer, form: &Map<String, Value>) -> Result<Val
         }
     }
     Ok(json!({ "bindings": bindings }))
-}
-
-/// Rewrites a typed rate or weight ("5,5") as the section's JSON has it.
-fn normalise(l10n: &Localizer, kind: item::ItemFieldKind, value: &mut Value) -> Result<(), HttpError> {
-    match value {
-        Value::String(text) => {
-            *value = import::read(kind, text).map_err(|invalid| HttpError::against_rules(explain(l10n, &invalid)))?
-        }
-        Value::Array(values) => values.iter_mut().try_for_each(|value| normalise(l10n, kind, value))?,
-        _ => {}
-    }
-    Ok(())
 }
 
 #[cfg(test)]

@@ -63,6 +63,11 @@ struct LinesTemplate<'a> {
 }
 
 impl LinesTemplate<'_> {
+    /// A browser with script hides the blank rows after the first.
+    fn is_spare(&self, number: &usize) -> bool {
+        number + EMPTY_ROWS > self.rows.len() + 1
+    }
+
     fn input_label(&self, column: &EditorColumn, number: &usize) -> String {
         self.l10n.tr_with("row", [("label", column.title.as_str().into()), ("row", (*number).into())])
     }
