@@ -41,8 +41,8 @@ struct Phone<'a> {
 impl<'a> Phone<'a> {
     fn read(digits: &'a str) -> Option<Phone<'a>> {
         let (country, national) = match (digits.len(), digits.as_bytes()) {
-            (12.., [b'0', b'0', b'1'..=b'9', ..]) => split_country(&digits[2..]),
-            (8..13, [b'0', ..]) => (None, &digits[1..]),
+            (length, [b'0', b'0', b'1'..=b'9', ..]) if length >= 12 => split_country(&digits[2..]),
+            (8..=12, [b'0', ..]) => (None, &digits[1..]),
             (9 | 10, [b'2'..=b'9', ..]) => (None, digits),
             // The trunk prefix 8: with a zero in Belarus and formerly Ukraine, alone in Russia and Kazakhstan.
             (11, [b'8', b'0', ..]) => (None, &digits[2..]),
