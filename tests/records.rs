@@ -132,10 +132,11 @@ fn what_is_used_is_archived_and_every_error_stands_at_its_field() {
         let page = owner.post(PAGE, &[("do", "add"), ("name", "small"), ("above", "much")]).await.unwrap_err();
         assert!(page.contains("An archived entry has this name") && page.contains("is not an amount"), "{page}");
 
-        let with_token = office.add(json!({ "name": "Secret", "above": "5", "token": TOKEN })).await;
-        let without = [("do", "save"), ("name", "Secret"), ("above", "5"), ("remove_token", "true")];
+        let with_token = office.add(json!({ "name": "Secret", "above": "500", "token": TOKEN })).await;
+        let without = [("do", "save"), ("name", "Secret"), ("above", "500"), ("remove_token", "true")];
         owner.submit(&format!("{PAGE}?id={with_token}"), &without).await;
         assert!(!owner.page(&format!("{PAGE}?id={with_token}")).await.contains("remove_token"));
+        owner.send_json(Method::DELETE, &format!("{API}/{with_token}"), &Value::Null).await;
         let negative = office.refusal(Method::POST, API, json!({ "name": "A", "above": "-1" })).await;
         assert!(negative.contains("above: "), "{negative}");
 

@@ -157,6 +157,7 @@ fn a_quote_keeps_a_discount_until_its_day_and_another_store_only_takes_deposits(
 {"do":"place_order","id":"q","kind":"quote","customer":{"name":"Ann"},"due":"2026-06-01","expect":{"order.total":"290.00","order.lines.0.reserved":"0"}}
 {"do":"sell","code":"PASTE"}
 {"do":"place_order","id":"late","kind":"quote","customer":{"name":"Bob"},"due":"2026-06-01"}
+{"do":"settle"}
 {"do":"open_shift","store":"S2","till":1,"operator":"2","pin":"2222","float":"0"}
 {"do":"collect","order":"@q","expect":{"ok":false,"error.code":"order_elsewhere"}}
 {"do":"deposit","order":"@q","amount":"10.00"}
