@@ -46,6 +46,7 @@ const CODES: [&str; 8] = [
 struct Sums {
     sales: i64,
     returns: i64,
+    net_sales: i64,
     tenders: BTreeMap<String, i64>,
     /// Turnover, net of returns.
     rates: BTreeMap<String, i64>,
@@ -56,6 +57,7 @@ impl Sums {
     fn add(&mut self, totals: &ShiftTotals) {
         self.sales += totals.sales.minor();
         self.returns += totals.returns.minor();
+        self.net_sales += totals.sold.expect("this release has opened the shift").net_sales.minor();
         for tender in &totals.tenders {
             *self.tenders.entry(word(tender.tender)).or_default() += (tender.sales - tender.returns).minor();
         }
@@ -333,6 +335,7 @@ async fn compare(chain: &mut Chain, z: BTreeMap<u32, Sums>, seed: u64) {
         writeln!(story, "till {till}: sales {} returns {} {:?}", sums.sales, sums.returns, sums.tenders).expect("text");
         all.sales += sums.sales;
         all.returns += sums.returns;
+        all.net_sales += sums.net_sales;
         for (to, from) in [(&mut all.tenders, sums.tenders), (&mut all.rates, sums.rates), (&mut all.vat, sums.vat)] {
             from.into_iter().for_each(|(key, sum)| *to.entry(key).or_default() += sum);
         }
@@ -379,6 +382,9 @@ async fn of_journal(chain: &Chain, till: u32) -> Sums {
             for line in receipt.lines.iter().filter(|line| !line.voided) {
                 *sums.rates.entry(line.vat_rate.to_string()).or_default() += way * line.amount.minor();
                 *sums.vat.entry(line.vat_rate.to_string()).or_default() += way * line.vat.minor();
+                if !line.load && line.code.0 != "BOTTLE" {
+                    sums.net_sales += way * (line.amount - line.vat - line.taxed().rounding()).minor();
+                }
             }
         }
     }
@@ -435,12 +441,16 @@ async fn of_reports(database: &sea_orm::DatabaseConnection) -> Sums {
                 _ => {
                     sums.sales += money("sales");
                     sums.returns += money("returns");
+                    sums.net_sales += money("net_sales");
                     sums.rates.insert(key.clone(), money("net"));
                     sums.vat.insert(key, money("vat_amount"));
                 }
             }
         }
     }
+    let summary = REPORTS.find("summary").expect("the report").run(database, &ReportArguments::default()).await;
+    let totals = summary.expect("rows").totals();
+    assert!(totals[1].is_some() && totals[1] == totals[2], "what was charged is what was paid: {totals:?}");
     sums.tidy()
 }
 

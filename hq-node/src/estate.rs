@@ -143,8 +143,8 @@ impl ChainPorts for ChainMachines {
                 let Some(number) = till_number(state.till) else { continue };
                 let sold = sold.get(&state.till).copied().unwrap_or_default();
                 let trade = TillTrade {
-                    receipts: sold.receipts,
-                    net_sales: Money::from_minor(sold.net()),
+                    receipts: sold.sale_receipts,
+                    net_sales: Money::from_minor(sold.amount),
                     last_receipt_ms: Some(state.last_receipt_ms).filter(|at_ms| *at_ms > 0),
                 };
                 trade_by_till.insert(number, trade);

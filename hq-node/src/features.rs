@@ -135,7 +135,7 @@ fn trade(context: &mut NodeContext, deps: &HqDeps, links: &DownlinksHandle) -> R
         context.tree.group("trade", Strategy::OneForOne);
         context.tree.child(ChildSpec::of("trade/watch", "trade_watch", move || TradeWatch::new(ports.clone())));
         context.tree.child(backoffice::voids::backfill(context.database.clone()));
-        context.tree.child(backoffice::summing::old_cashiers(context.database.clone()));
+        context.tree.child(backoffice::old_days::task(context.database.clone()));
         context.tree.child(backoffice::summing::chain(context.database.clone()));
         context.tree.child(backoffice::indexing::task(
             context.database.clone(),

@@ -137,6 +137,7 @@ impl MigratorTrait for ServerMigrator {
             shared::m20270104_request_keys::Migration::boxed(),
             shared::m20270104_folded_searches::Migration::boxed(),
             stock::m20270104_archived_suppliers::Migration::boxed(),
+            trade::m20270104_postings::Migration::boxed(),
         ]
     }
 }

@@ -1,7 +1,8 @@
 //! A day beside the week before, the control of cashiers, sums made in the background, and the four-way check.
 
+use backoffice::old_days::sum_again;
 use backoffice::rebuild::{RebuildScope, rebuild};
-use backoffice::summing::{DailyReceiptCounts, split_days, sum_chain};
+use backoffice::summing::{DailyReceiptCounts, sum_chain};
 use db::scratch::run;
 use devices::fiscal::shtrih::Shtrih;
 use devices::fiscal::{FiscalDevice, FiscalKind, FiscalLine, FiscalPayments, FiscalReceipt};
@@ -78,9 +79,8 @@ fn sums_made_in_the_background_change_no_report() {
 
         // As the upgrade leaves it.
         change("DELETE FROM sales_cashier").await;
-        change("UPDATE sales_store SET unsplit = 1").await;
-        assert_eq!(rebuild(&database, false, RebuildScope::Everything).await.expect("a check").told, [""; 0]);
-        split_days(&database).await.expect("it is done");
+        change("UPDATE sales_store SET unsplit = 1, net_sales = NULL").await;
+        sum_again(&database).await.expect("it is done");
         assert_eq!(rebuild(&database, false, RebuildScope::Everything).await.expect("a check").told, [""; 0]);
 
         let counts = sum_chain(&database, &DailyReceiptCounts::new()).await.expect("a look");
@@ -106,8 +106,8 @@ fn sums_made_in_the_background_change_no_report() {
         change("UPDATE sales_store SET receipts = receipts - 5000 WHERE store = 'S2'").await;
 
         change("DELETE FROM receipt WHERE store = 'S1' AND till = 1 AND sequence = 1").await;
-        change("UPDATE sales_store SET unsplit = 1").await;
-        split_days(&database).await.expect("it is done");
+        change("UPDATE sales_store SET unsplit = 1, net_sales = NULL").await;
+        sum_again(&database).await.expect("it is done");
         assert!(csv(&admin, "sales?by=cashier").await.contains("\n,,1,89.90,"), "an archived receipt has no cashier");
         shop.close().await;
     });

@@ -255,12 +255,13 @@ async fn move_receipts(
 ) -> Result<(), DbErr> {
     let (Some(first), Some(last)) = (rows.first(), rows.last()) else { return Ok(()) };
     let correction = &DayCorrection { first: first.sequence, last: last.sequence, ..whole.clone() };
+    let deposit_items = trade::sales::deposit_items(transaction).await?;
     let mut leaving = DayTotals::default();
     let mut coming = DayTotals::default();
     for row in rows {
         let Some(receipt) = &row.paid else { continue };
-        leaving.add(receipt, row.counts_for);
-        coming.add(receipt, correction.day);
+        leaving.add(receipt, row.counts_for, &deposit_items);
+        coming.add(receipt, correction.day, &deposit_items);
     }
     let mut writes = Writes::new(transaction);
     leaving.negated().write(&mut writes).await?;

@@ -4,8 +4,6 @@
 //! posted to their own day as usual. The closing figures stay, and the difference is shown as a correction.
 
 use std::collections::BTreeMap;
-use std::iter::Sum;
-use std::ops::AddAssign;
 
 use chrono::NaiveDate;
 use db::database::Database;
@@ -29,7 +27,7 @@ pub struct TillNow {
     pub is_synced: bool,
 }
 
-/// The sales of one till on one day. Amounts are in minor units.
+/// The takings of one till on one day, with tax. Amounts are in minor units.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, FromQueryResult)]
 pub struct TillDaySales {
     pub receipts: i64,
@@ -43,25 +41,8 @@ impl TillDaySales {
     }
 }
 
-impl AddAssign for TillDaySales {
-    fn add_assign(&mut self, more: TillDaySales) {
-        self.receipts += more.receipts;
-        self.sales += more.sales;
-        self.returns += more.returns;
-    }
-}
-
-impl Sum for TillDaySales {
-    fn sum<I: Iterator<Item = TillDaySales>>(all: I) -> TillDaySales {
-        all.fold(TillDaySales::default(), |mut sum, one| {
-            sum += one;
-            sum
-        })
-    }
-}
-
 /// Sums the hourly totals that match `condition`. A row has the two columns of `by` and those of [`TillDaySales`].
-pub(crate) fn select_sales(by: [sales_hour::Column; 2], condition: Expr) -> Select<sales_hour::Entity> {
+fn select_sales(by: [sales_hour::Column; 2], condition: Expr) -> Select<sales_hour::Entity> {
     use sales_hour::Column;
     sales_hour::Entity::find()
         .select_only()

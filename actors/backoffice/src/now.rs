@@ -28,7 +28,7 @@ use sea_orm::DbErr;
 use serde::Serialize;
 use tokio::sync::{Notify, watch};
 
-use crate::days::TillDaySales;
+use crate::net_sales::NetSales;
 use crate::tills::{self, TillState};
 use crate::today::TodayByStore;
 
@@ -60,7 +60,7 @@ pub struct StoreNow {
     /// The store's current business day.
     pub day: NaiveDate,
     /// The key is the store's local hour.
-    pub by_hour: BTreeMap<i64, TillDaySales>,
+    pub by_hour: BTreeMap<i64, NetSales>,
 }
 
 impl StoreNow {
@@ -73,7 +73,7 @@ impl StoreNow {
         self.link.as_ref().map_or(0, |link| link.lag)
     }
 
-    pub fn sold(&self) -> TillDaySales {
+    pub fn sold(&self) -> NetSales {
         self.by_hour.values().copied().sum()
     }
 

@@ -3,15 +3,15 @@
 //! Each store gets its own transaction, which bounds memory and the time that writers wait. The totals of a month whose
 //! receipts were archived cannot be recomputed, so they are left alone.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use chrono::{Datelike, Months, NaiveDate};
 use db::database::Database;
 use db::writes::Writes;
 use db::{Executor, QueryExt, SelectExt};
 use messages::v1::receipt::Receipt;
-use migrations::trade::{receipt, sales_chain_day, sales_customer, sales_hour, sales_item, sales_tender, sales_vat};
-use sea_orm::sea_query::{Expr, Query, SelectStatement};
+use migrations::trade::{receipt, sales_chain_day, sales_hour};
+use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{
     ColumnTrait, Condition, DatabaseTransaction, DbErr, EntityTrait, ExprTrait, FromQueryResult, QueryFilter,
     QueryOrder, QuerySelect,
@@ -19,8 +19,9 @@ use sea_orm::{
 use uuid::Uuid;
 
 use crate::find_receipt::is_closed;
-use crate::totals::taxes::{TaxKey, TaxSums};
-use crate::totals::{self, CashierSums, DayTotals, ItemSums, Sums};
+use crate::totals::postings::{PostingKey, PostingSums};
+use crate::totals::tables::SELLER_COLUMNS;
+use crate::totals::{self, DayTotals, ItemSums, Sums};
 
 /// Receipts read at a time.
 const PAGE_ROWS: u64 = 1_000;
@@ -65,6 +66,7 @@ impl RebuildSummary {
 
 /// Check all stores. With `repair`, replace wrong totals with the recomputed ones, and have the receipts indexed again.
 pub async fn rebuild(database: &Database, repair: bool, scope: RebuildScope) -> Result<RebuildSummary, RebuildError> {
+    crate::old_days::sum_again(database).await?;
     let archived = match scope {
         RebuildScope::MonthsWithReceipts => archived_months(&database.reader).await?,
         RebuildScope::Everything => Vec::new(),
@@ -77,7 +79,8 @@ pub async fn rebuild(database: &Database, repair: bool, scope: RebuildScope) -> 
         let transaction = database.begin().await?;
         let before = summary.differences;
         let totals = recompute(&transaction, &store, &mut summary).await?;
-        compare(&transaction, &store, &totals, &archived, &mut summary).await?;
+        compare(StoredSums { transaction: &transaction, store: &store, archived: &archived }, &totals, &mut summary)
+            .await?;
         summary.stores += 1;
 
         if repair && summary.differences > before {
@@ -140,6 +143,7 @@ async fn recompute(
     summary: &mut RebuildSummary,
 ) -> Result<DayTotals, RebuildError> {
     use receipt::Column;
+    let deposit_items = trade::sales::deposit_items(transaction).await?;
     let mut totals = DayTotals::default();
     let mut last_till = i64::MIN;
     let mut last_sequence = i64::MIN;
@@ -162,118 +166,138 @@ async fn recompute(
                 store: store.to_owned(),
                 reason: error.to_string(),
             })?;
-            totals.add(&receipt, row.business_day);
+            totals.add(&receipt, row.business_day, &deposit_items);
             summary.receipts += 1;
         }
     }
 }
 
+/// A row of a table of sums. The columns of its key that a table lacks are empty.
 #[derive(FromQueryResult)]
-struct StoredTaxSums {
+struct StoredRow<S: FromQueryResult> {
     business_day: NaiveDate,
-    name: String,
-    rate: i64,
+    text: String,
+    first: i64,
+    second: i64,
     #[sea_orm(nested)]
-    sums: TaxSums,
+    sums: S,
 }
 
 #[derive(FromQueryResult)]
-struct StoredStoreSums {
-    business_day: NaiveDate,
-    unsplit: i64,
+struct StoredItemSums {
+    quantity: i64,
     #[sea_orm(nested)]
     sums: Sums,
 }
 
 #[derive(FromQueryResult)]
-struct StoredCashierSums {
-    business_day: NaiveDate,
-    operator: String,
+struct StoredPostingSums {
     #[sea_orm(nested)]
-    sums: CashierSums,
+    key: PostingKey,
+    #[sea_orm(nested)]
+    sums: PostingSums,
 }
 
-async fn compare(
-    transaction: &DatabaseTransaction,
-    store: &str,
-    totals: &DayTotals,
-    archived: &[NaiveDate],
-    summary: &mut RebuildSummary,
-) -> Result<(), DbErr> {
-    let in_scope = || of_store(store, archived);
-    let key = |day: NaiveDate| (day, store.to_owned());
-    let sums = |receipts, sales, returns, vat| Sums { receipts, sales, returns, vat };
+/// Reads one store's sums.
+struct StoredSums<'a> {
+    transaction: &'a DatabaseTransaction,
+    store: &'a str,
+    archived: &'a [NaiveDate],
+}
 
-    let rows = sales_hour::Entity::find().filter(in_scope()).fetch_all(transaction).await?.into_iter();
-    let stored = rows
-        .map(|row| ((key(row.business_day), row.till, row.hour), sums(row.receipts, row.sales, row.returns, row.vat)));
-    compare_table("sales_hour", stored.collect(), &totals.hours, summary);
+impl StoredSums<'_> {
+    /// `key` has the expressions of a [`StoredRow`]'s text and numbers, and `sums` those of `S`.
+    async fn read<S: FromQueryResult + 'static>(
+        &self,
+        table: &'static str,
+        key: [&str; 3],
+        sums: &str,
+    ) -> Result<Vec<StoredRow<S>>, DbErr> {
+        let [text, first, second] = key;
+        let columns = format!(
+            "business_day, CAST({text} AS TEXT) AS text, CAST({first} AS BIGINT) AS first, CAST({second} AS BIGINT) AS second, {sums}"
+        );
+        let select = Query::select()
+            .expr(Expr::cust(columns))
+            .from(table)
+            .cond_where(of_store(self.store, self.archived))
+            .take();
+        select.fetch_rows(self.transaction).await
+    }
+}
+
+async fn compare(stored: StoredSums<'_>, totals: &DayTotals, summary: &mut RebuildSummary) -> Result<(), DbErr> {
+    let day = |day: NaiveDate| (day, stored.store.to_owned());
+    // An amount is null on a day whose receipts were not all there after an upgrade.
+    let columns = |names: &[&str], zeros: &[&str]| {
+        let read = names.iter().map(|name| format!("COALESCE({name}, 0) AS {name}"));
+        Vec::from_iter(read.chain(zeros.iter().map(|name| format!("CAST(0 AS BIGINT) AS {name}")))).join(", ")
+    };
+    let of_sellers = columns(&SELLER_COLUMNS, &[]);
+
+    let rows = stored.read("sales_hour", ["''", "till", "hour"], &of_sellers).await?.into_iter();
+    let hours = rows.map(|row| ((day(row.business_day), row.first, row.second), row.sums));
+    compare_table("sales_hour", hours.collect(), &totals.hours, summary);
 
     // The item name is copied from the latest receipt, not summed, so it is not compared.
     let nameless = |quantity, sums| ItemSums { name: "".into(), quantity, sums };
-    let rows = sales_item::Entity::find().filter(in_scope()).fetch_all(transaction).await?.into_iter();
-    let stored = rows.map(|row| {
-        let sums = sums(row.lines, row.sales, row.returns, row.vat);
-        ((key(row.business_day), row.code), nameless(row.quantity, sums))
-    });
-    let items = totals.items.iter().flat_map(|(day, items)| {
+    let sums = columns(&["quantity", "sales", "returns", "vat", "net_sales"], &[]) + ", lines AS receipts";
+    let rows = stored.read::<StoredItemSums>("sales_item", ["code", "0", "0"], &sums).await?.into_iter();
+    let items = rows.map(|row| ((day(row.business_day), row.text), nameless(row.sums.quantity, row.sums.sums)));
+    let computed = totals.items.iter().flat_map(|(day, items)| {
         items.iter().map(|(code, item)| ((day.clone(), code.to_string()), nameless(item.quantity, item.sums)))
     });
-    compare_table("sales_item", stored.collect(), &items.collect(), summary);
+    compare_table("sales_item", items.collect(), &computed.collect(), summary);
 
-    let rows = sales_tender::Entity::find().filter(in_scope()).fetch_all(transaction).await?.into_iter();
-    let stored = rows.map(|row| ((key(row.business_day), row.tender), sums(row.receipts, row.sales, row.returns, 0)));
-    compare_table("sales_tender", stored.collect(), &totals.tenders, summary);
+    let sums = columns(&["receipts", "sales", "returns", "tips"], &["vat", "net_sales"]);
+    let rows = stored.read("sales_tender", ["tender", "0", "0"], &sums).await?.into_iter();
+    compare_table(
+        "sales_tender",
+        rows.map(|row| ((day(row.business_day), row.text), row.sums)).collect(),
+        &totals.tenders,
+        summary,
+    );
 
-    let rows = sales_vat::Entity::find().filter(in_scope()).fetch_all(transaction).await?.into_iter();
-    let stored =
-        rows.map(|row| ((key(row.business_day), row.rate), sums(row.receipts, row.sales, row.returns, row.vat)));
-    compare_table("sales_vat", stored.collect(), &totals.rates, summary);
+    let sums = columns(&["receipts", "sales", "returns", "vat", "net_sales"], &[]);
+    let rows = stored.read("sales_vat", ["''", "rate", "0"], &sums).await?.into_iter();
+    compare_table(
+        "sales_vat",
+        rows.map(|row| ((day(row.business_day), row.first), row.sums)).collect(),
+        &totals.rates,
+        summary,
+    );
 
-    let columns = ["business_day", "name", "rate", "receipts", "base", "exempt", "tax"];
-    let rows: Vec<StoredTaxSums> = select_from("sales_tax", &columns, in_scope()).fetch_rows(transaction).await?;
-    let stored =
-        rows.into_iter().map(|row| (TaxKey { day: key(row.business_day), name: row.name, rate: row.rate }, row.sums));
-    compare_table("sales_tax", stored.collect(), &totals.taxes, summary);
+    let sums = "side, account, name, rate, receipts, amount, base, held, exempt";
+    let rows = stored.read::<StoredPostingSums>("posting_sum", ["''", "0", "0"], sums).await?.into_iter();
+    let postings = rows.map(|row| ((day(row.business_day), row.sums.key), row.sums.sums));
+    let computed = totals
+        .postings
+        .iter()
+        .flat_map(|(day, postings)| postings.by_key().into_iter().map(|(key, sums)| ((day.clone(), key), sums)));
+    compare_table("posting_sum", postings.collect(), &computed.collect(), summary);
 
-    let rows = sales_customer::Entity::find().filter(in_scope()).fetch_all(transaction).await?.into_iter();
-    let stored =
-        rows.map(|row| ((key(row.business_day), row.number, row.asset), sums(row.receipts, row.sales, row.returns, 0)));
-    compare_table("sales_customer", stored.collect(), &totals.customers, summary);
+    let sums = columns(&["receipts", "sales", "returns"], &["vat", "net_sales"]);
+    let rows = stored.read("sales_customer", ["number", "asset", "0"], &sums).await?.into_iter();
+    let customers = rows.map(|row| ((day(row.business_day), row.text, row.first), row.sums));
+    compare_table("sales_customer", customers.collect(), &totals.customers, summary);
 
-    compare_stores_and_cashiers(transaction, store, totals, archived, summary).await
-}
+    let rows = stored.read("sales_store", ["''", "0", "0"], &of_sellers).await?.into_iter();
+    compare_table("sales_store", rows.map(|row| (day(row.business_day), row.sums)).collect(), &totals.stores, summary);
 
-async fn compare_stores_and_cashiers(
-    transaction: &DatabaseTransaction,
-    store: &str,
-    totals: &DayTotals,
-    archived: &[NaiveDate],
-    summary: &mut RebuildSummary,
-) -> Result<(), DbErr> {
-    let in_scope = || of_store(store, archived);
-    let key = |day: NaiveDate| (day, store.to_owned());
+    let sums = format!("{of_sellers}, {}", columns(&["discounts", "returned_discounts", "without_receipt"], &[]));
+    let rows = stored.read("sales_cashier", ["operator", "0", "0"], &sums).await?.into_iter();
+    compare_table(
+        "sales_cashier",
+        rows.map(|row| ((day(row.business_day), row.text), row.sums)).collect(),
+        &totals.cashiers,
+        summary,
+    );
 
-    let columns = ["business_day", "receipts", "sales", "returns", "vat", "unsplit"];
-    let rows: Vec<StoredStoreSums> = select_from("sales_store", &columns, in_scope()).fetch_rows(transaction).await?;
-    let stored = rows.iter().map(|row| (key(row.business_day), row.sums));
-    compare_table("sales_store", stored.collect(), &totals.stores, summary);
-
-    // The sums by cashier of a day from before the upgrade are still being made.
-    let unsplit: BTreeSet<NaiveDate> = rows.iter().filter(|row| row.unsplit != 0).map(|row| row.business_day).collect();
-    let columns = ["business_day", "operator", "receipts", "sales", "returns", "vat", "discounts", "without_receipt"];
-    let rows: Vec<StoredCashierSums> =
-        select_from("sales_cashier", &columns, in_scope()).fetch_rows(transaction).await?;
-    let split = rows.into_iter().filter(|row| !unsplit.contains(&row.business_day));
-    let stored = split.map(|row| ((key(row.business_day), row.operator), row.sums));
-    let mut cashiers = totals.cashiers.clone();
-    cashiers.retain(|((day, _), _), _| !unsplit.contains(day));
-    compare_table("sales_cashier", stored.collect(), &cashiers, summary);
+    let sums = columns(&["receipts", "net_sales"], &["sales", "returns", "vat"]);
+    let rows = stored.read("sales_shift", ["''", "till", "shift"], &sums).await?.into_iter();
+    let shifts = rows.map(|row| ((day(row.business_day), row.first, row.second), row.sums));
+    compare_table("sales_shift", shifts.collect(), &totals.shifts, summary);
     Ok(())
-}
-
-fn select_from(table: &'static str, columns: &[&'static str], condition: Condition) -> SelectStatement {
-    Query::select().columns(columns.to_vec()).from(table).cond_where(condition).take()
 }
 
 fn compare_table<K: Ord + std::fmt::Debug, V: PartialEq + std::fmt::Debug>(

@@ -16,6 +16,8 @@ pub mod returns;
 pub(crate) mod rows;
 pub mod sales;
 pub mod shifts;
+pub(crate) mod sum_columns;
+pub mod summary;
 pub(crate) mod sums;
 pub mod taxes;
 pub mod voids;
@@ -44,6 +46,7 @@ pub static REPORTS: ReportSet<DatabaseConnection> = ReportSet {
         &cashiers::CashiersReport,
         &four_way::FourWayReport,
         &taxes::TaxesReport,
+        &summary::SummaryReport,
     ],
 };
 

@@ -1,4 +1,4 @@
-//! Sums that are made in the background: by cashier for days from before the upgrade, and of the whole chain by day.
+//! The sums of the whole chain by day, which are made in the background.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -7,80 +7,21 @@ use std::time::Duration;
 use chrono::NaiveDate;
 use db::bulk::{self, UpsertSpec};
 use db::database::Database;
-use db::writes::Writes;
 use db::{QueryExt, SelectExt};
-use messages::v1::receipt::Receipt;
 use migrations::trade::sales_chain_day;
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
 use sea_orm::sea_query::OnConflict;
-use sea_orm::{DbErr, EntityTrait, FromQueryResult, Set, Value};
+use sea_orm::{DbErr, EntityTrait, Set, Value};
 
+use crate::reports::sum_columns::SumsSchema;
 use crate::reports::sums::{GROUPINGS, Grouping, LARGE_DAY_RECEIPTS, NameColumn, SalesSumsRow};
 use crate::reports::{best_sellers, indexed_items};
-use crate::totals::{DayTotals, Sums, write_cashiers};
 
 /// Leaves most of the time to new receipts.
 const PAUSE: Duration = Duration::from_millis(20);
 /// A day that got no receipt for this long is summed.
 const QUIET_PERIOD: Duration = Duration::from_secs(180);
-const RETRY: Duration = Duration::from_secs(600);
-/// Receipts that are decoded before other actors get the thread.
-const DECODED_AT_ONCE: usize = 200;
-
-pub fn old_cashiers(database: Database) -> ChildSpec<PeriodicTask> {
-    PeriodicTask::spec("trade/old-cashiers", Duration::ZERO, RETRY, async move || split_days(&database).await)
-}
-
-#[derive(FromQueryResult)]
-struct UnsplitDay {
-    business_day: NaiveDate,
-    store: String,
-}
-
-/// Splits the sums of older days by cashier, the newest day first. It is safe to interrupt and to run twice.
-pub async fn split_days(database: &Database) -> Result<(), DbErr> {
-    let next = "SELECT business_day, store FROM sales_store WHERE unsplit = 1 ORDER BY business_day DESC LIMIT 1";
-    while let Some(UnsplitDay { business_day, store }) = db::sql(next, []).fetch_row(&database.reader).await? {
-        split(database, business_day, store).await?;
-        tokio::time::sleep(PAUSE).await;
-    }
-    Ok(())
-}
-
-async fn split(database: &Database, day: NaiveDate, store: String) -> Result<(), DbErr> {
-    let transaction = database.begin().await?;
-    let key = || [Value::from(day), store.as_str().into()];
-    let lock = "UPDATE sales_store SET unsplit = 0 WHERE business_day = $1 AND store = $2 RETURNING receipts, sales, returns, vat";
-    let Sums { receipts, sales, returns, vat } =
-        db::sql(lock, key()).fetch_rows(&transaction).await?.pop().unwrap_or_default();
-
-    let select = "SELECT body FROM receipt WHERE business_day = $1 AND store = $2 AND kind IN ('sale', 'return')";
-    let mut totals = DayTotals::default();
-    for bodies in db::sql(select, key()).fetch_column::<Vec<u8>>(&transaction).await?.chunks(DECODED_AT_ONCE) {
-        for receipt in bodies.iter().filter_map(|body| Receipt::from_stored(body).ok()) {
-            totals.add(&receipt, day);
-        }
-        tokio::task::yield_now().await;
-    }
-
-    // Receipts that were archived or deleted go to a cashier without a number, so that the day still adds up.
-    let found = totals.stores.into_values().next().unwrap_or_default();
-    if found.receipts < receipts {
-        totals.cashiers.entry(((day, store.clone()), String::new())).or_default().sums = Sums {
-            receipts: receipts - found.receipts,
-            sales: sales - found.sales,
-            returns: returns - found.returns,
-            vat: vat - found.vat,
-        };
-    }
-
-    db::sql("DELETE FROM sales_cashier WHERE business_day = $1 AND store = $2", key()).execute(&transaction).await?;
-    let mut writes = Writes::new(&transaction);
-    write_cashiers(&mut writes, totals.cashiers).await?;
-    writes.flush().await?;
-    transaction.commit().await
-}
 
 /// The number of receipts of each day.
 pub type DailyReceiptCounts = BTreeMap<NaiveDate, i64>;
@@ -127,7 +68,7 @@ async fn day_sums(database: &Database, grouping: &Grouping, day: NaiveDate) -> R
             return Ok(rows);
         }
     }
-    let columns = grouping.columns(NameColumn::Filled);
+    let columns = grouping.columns(NameColumn::Filled, SumsSchema::Current);
     let select =
         format!("SELECT {columns} FROM {} WHERE business_day = $1 GROUP BY {}", grouping.table, grouping.group);
     db::sql(select, [day.into()]).fetch_rows(&database.reader).await
@@ -140,7 +81,8 @@ async fn sum_day(database: &Database, day: NaiveDate, count: i64) -> Result<(), 
     for grouping in groupings.clone() {
         for SalesSumsRow { key, sums } in day_sums(database, grouping, day).await? {
             values.extend([grouping.by.into(), day.into(), key.into(), sums.name.into()]);
-            values.extend([sums.counted, sums.sales, sums.returns, sums.vat].map(Value::from));
+            values.extend([sums.counted, sums.sales, sums.returns, sums.vat, sums.net_sales].map(Value::from));
+            values.extend([sums.sale_receipts, sums.goods_discounts, sums.goods_returns, sums.tips].map(Value::from));
         }
     }
 
@@ -159,5 +101,21 @@ async fn sum_day(database: &Database, day: NaiveDate, count: i64) -> Result<(), 
     transaction.commit().await
 }
 
-pub(crate) const SALES_CHAIN: UpsertSpec =
-    UpsertSpec::new("sales_chain", &["summed_by", "business_day", "key", "name", "counted", "sales", "returns", "vat"]);
+pub(crate) const SALES_CHAIN: UpsertSpec = UpsertSpec::new(
+    "sales_chain",
+    &[
+        "summed_by",
+        "business_day",
+        "key",
+        "name",
+        "counted",
+        "sales",
+        "returns",
+        "vat",
+        "net_sales",
+        "sale_receipts",
+        "goods_discounts",
+        "goods_returns",
+        "tips",
+    ],
+);

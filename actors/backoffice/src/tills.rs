@@ -5,9 +5,12 @@ use std::collections::BTreeMap;
 use chrono::NaiveDate;
 use db::{QueryExt, SelectExt};
 use migrations::trade::till_state::{Column, Entity};
-use sea_orm::{ColumnTrait, DatabaseConnection, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder};
+use sea_orm::sea_query::Expr;
+use sea_orm::{
+    ColumnTrait, DatabaseConnection, DbErr, EntityTrait, ExprTrait, FromQueryResult, QueryFilter, QueryOrder,
+};
 
-use crate::days::TillDaySales;
+use crate::net_sales::NetSales;
 
 pub use migrations::trade::till_state::Model as TillState;
 
@@ -25,7 +28,7 @@ pub async fn states_in(database: &DatabaseConnection, store: &str) -> Result<Vec
 struct TillSalesRow {
     till: i64,
     #[sea_orm(nested)]
-    sold: TillDaySales,
+    sold: NetSales,
 }
 
 /// Sums what each till of `store` sold on a business day, by the till's number.
@@ -33,10 +36,8 @@ pub async fn sold_on(
     database: &DatabaseConnection,
     store: &str,
     day: NaiveDate,
-) -> Result<BTreeMap<i64, TillDaySales>, DbErr> {
-    let select = "SELECT till, CAST(SUM(receipts) AS BIGINT) AS receipts, CAST(SUM(sales) AS BIGINT) AS sales, \
-                  CAST(SUM(returns) AS BIGINT) AS returns \
-                  FROM sales_hour WHERE business_day = $1 AND store = $2 GROUP BY till";
-    let rows: Vec<TillSalesRow> = db::sql(select, [day.into(), store.into()]).fetch_rows(database).await?;
+) -> Result<BTreeMap<i64, NetSales>, DbErr> {
+    let of_day = Expr::col("business_day").eq(day).and(Expr::col("store").eq(store));
+    let rows: Vec<TillSalesRow> = NetSales::select(["store", "till"], of_day).fetch_rows(database).await?;
     Ok(rows.into_iter().map(|row| (row.till, row.sold)).collect())
 }

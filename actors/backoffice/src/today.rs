@@ -12,7 +12,7 @@ use runtime::clock::Clock;
 use sea_orm::{ColumnTrait, DatabaseConnection, DbErr, ExprTrait, FromQueryResult};
 use tokio::sync::watch;
 
-use crate::days::{self, TillDaySales};
+use crate::net_sales::NetSales;
 use crate::tills::TillState;
 
 /// Stores per query.
@@ -23,11 +23,11 @@ const SHIFTS: LookupSpec = LookupSpec::new("shift", &["store", "till", "shift"],
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoreDay {
     pub day: NaiveDate,
-    pub by_hour: BTreeMap<i64, TillDaySales>,
+    pub by_hour: BTreeMap<i64, NetSales>,
 }
 
 impl StoreDay {
-    pub fn sold(&self) -> TillDaySales {
+    pub fn sold(&self) -> NetSales {
         self.by_hour.values().copied().sum()
     }
 }
@@ -135,21 +135,22 @@ struct StoreHourSales {
     store: String,
     hour: i64,
     #[sea_orm(nested)]
-    sold: TillDaySales,
+    sold: NetSales,
 }
 
 async fn sums(
     database: &DatabaseConnection,
     day: NaiveDate,
     stores: &[&str],
-) -> Result<BTreeMap<String, BTreeMap<i64, TillDaySales>>, DbErr> {
+) -> Result<BTreeMap<String, BTreeMap<i64, NetSales>>, DbErr> {
     use sales_hour::Column;
-    let mut sums: BTreeMap<String, BTreeMap<i64, TillDaySales>> = BTreeMap::new();
+
+    let mut sums: BTreeMap<String, BTreeMap<i64, NetSales>> = BTreeMap::new();
     for chunk in stores.chunks(KEYS_PER_QUERY) {
         let condition = Column::BusinessDay.eq(day).and(Column::Store.is_in(chunk.iter().copied()));
-        let rows = days::select_sales([Column::Store, Column::Hour], condition).fetch_rows(database).await?;
+        let rows = NetSales::select(["store", "hour"], condition).fetch_rows(database).await?;
         for StoreHourSales { store, hour, sold } in rows {
-            let hours: &mut BTreeMap<i64, TillDaySales> = sums.entry(store).or_default();
+            let hours: &mut BTreeMap<i64, NetSales> = sums.entry(store).or_default();
             hours.insert(hour, sold);
         }
     }

@@ -1,26 +1,28 @@
 //! Sums over receipts, computed in memory and then added to the tables of sums in a few statements.
 //!
 //! The same arithmetic serves the ledger (a batch at a time) and the rebuild (a store at a time), so they cannot
-//! differ.
+//! differ. `sales`, `returns` and `vat` keep their released meaning, with tax and money held; the other amounts are
+//! sums of [`domain::books::postings`].
 
-pub(crate) mod taxes;
+pub(crate) mod deposit_items;
+pub(crate) mod postings;
+pub(crate) mod tables;
 
 use std::collections::BTreeMap;
 
 use chrono::{NaiveDate, Timelike};
 use compact_str::CompactString;
-use db::bulk::{self, BulkStatement, RowBuffer, UpsertSpec};
-use db::writes::Writes;
+use domain::books::{self, BookedReceipt, SalesFigures};
 use domain::receipt::ReceiptKind;
 use domain::receipt::account::MovementKind;
 use domain::receipt::off::OffBy;
 use domain::tender::{TenderKind, Wallet};
 use domain::word::word_of;
 use hashbrown::HashMap;
-use messages::v1::receipt::{Receipt, ReceiptLine};
-use sea_orm::{DbErr, FromQueryResult, Value};
+use messages::v1::receipt::{DepositItems, Receipt, ReceiptLine};
+use sea_orm::FromQueryResult;
 
-use taxes::{TaxKey, TaxSums};
+use postings::DayPostings;
 
 /// `hq-node rebuild` prints the name of this type.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, FromQueryResult)]
@@ -29,11 +31,39 @@ pub(crate) struct Sums {
     pub(crate) sales: i64,
     pub(crate) returns: i64,
     pub(crate) vat: i64,
+    pub(crate) net_sales: i64,
+}
+
+/// What the sums by store, hour and cashier have besides. The amounts are without tax.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, FromQueryResult)]
+pub(crate) struct SellerSums {
+    #[sea_orm(nested)]
+    pub(crate) sums: Sums,
+    pub(crate) sale_receipts: i64,
+    pub(crate) goods_discounts: i64,
+    pub(crate) goods_returns: i64,
+}
+
+impl SellerSums {
+    fn negate(&mut self) {
+        self.sums.negate();
+        self.sale_receipts = -self.sale_receipts;
+        self.goods_discounts = -self.goods_discounts;
+        self.goods_returns = -self.goods_returns;
+    }
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, FromQueryResult)]
+pub(crate) struct TenderSums {
+    #[sea_orm(nested)]
+    pub(crate) sums: Sums,
+    pub(crate) tips: i64,
 }
 
 impl Sums {
     fn negate(&mut self) {
-        *self = Sums { receipts: -self.receipts, sales: -self.sales, returns: -self.returns, vat: -self.vat };
+        let Sums { receipts, sales, returns, vat, net_sales } = *self;
+        *self = Sums { receipts: -receipts, sales: -sales, returns: -returns, vat: -vat, net_sales: -net_sales };
     }
 
     fn add(&mut self, kind: ReceiptKind, amount: i64, vat: i64) {
@@ -61,9 +91,11 @@ pub(crate) struct ItemSums {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, FromQueryResult)]
 pub(crate) struct CashierSums {
     #[sea_orm(nested)]
-    pub(crate) sums: Sums,
+    pub(crate) sums: SellerSums,
     /// Given by hand, on sales.
     pub(crate) discounts: i64,
+    /// The goods that came back had been sold with these.
+    pub(crate) returned_discounts: i64,
     /// Paid out for returns that name no sale.
     pub(crate) without_receipt: i64,
 }
@@ -72,6 +104,7 @@ pub(crate) struct CashierSums {
 struct RateTurnover {
     amount: i64,
     vat: i64,
+    net_sales: i64,
 }
 
 /// Names a business day of a store. The keys of [`DayTotals`] are tuples because `hq-node rebuild` prints them so.
@@ -79,19 +112,21 @@ pub(crate) type DayKey = (NaiveDate, String);
 
 #[derive(Debug, Default)]
 pub(crate) struct DayTotals {
-    pub(crate) stores: BTreeMap<DayKey, Sums>,
+    pub(crate) stores: BTreeMap<DayKey, SellerSums>,
     pub(crate) cashiers: BTreeMap<(DayKey, String), CashierSums>,
-    pub(crate) hours: BTreeMap<(DayKey, i64, i64), Sums>,
+    pub(crate) hours: BTreeMap<(DayKey, i64, i64), SellerSums>,
+    /// They are by till and shift, and have only receipts and net sales.
+    pub(crate) shifts: BTreeMap<(DayKey, i64, i64), Sums>,
     pub(crate) items: BTreeMap<DayKey, HashMap<CompactString, ItemSums>>,
-    pub(crate) tenders: BTreeMap<(DayKey, String), Sums>,
+    pub(crate) tenders: BTreeMap<(DayKey, String), TenderSums>,
     pub(crate) rates: BTreeMap<(DayKey, i64), Sums>,
-    pub(crate) taxes: BTreeMap<TaxKey, TaxSums>,
+    pub(crate) postings: BTreeMap<DayKey, DayPostings>,
     /// Keyed by card or phone and by asset: [`MONEY`] or a points programme.
     pub(crate) customers: BTreeMap<(DayKey, String, i64), Sums>,
 }
 
 /// These tables have the sums, each with the column that counts what a row is made of.
-pub(crate) const TABLES: [(&str, &str); 8] = [
+pub(crate) const TABLES: [(&str, &str); 9] = [
     ("sales_store", "receipts"),
     ("sales_cashier", "receipts"),
     ("sales_hour", "receipts"),
@@ -99,7 +134,8 @@ pub(crate) const TABLES: [(&str, &str); 8] = [
     ("sales_tender", "receipts"),
     ("sales_customer", "receipts"),
     ("sales_vat", "receipts"),
-    ("sales_tax", "receipts"),
+    ("sales_shift", "receipts"),
+    ("posting_sum", "receipts"),
 ];
 
 /// The asset number for money; all others are programmes.
@@ -117,51 +153,59 @@ fn held_as(receipt: &Receipt) -> Option<&'static str> {
 
 impl DayTotals {
     /// Add a closed receipt whose sums have been checked to the day that it counts for.
-    pub(crate) fn add(&mut self, receipt: &Receipt, day: NaiveDate) {
+    pub(crate) fn add(&mut self, receipt: &Receipt, day: NaiveDate, deposit_items: &DepositItems) {
         let day: DayKey = (day, receipt.store.as_str().to_owned());
-        let held_as = held_as(receipt);
-        self.add_total(&day, receipt, held_as.is_none());
-        if let Some(word) = held_as {
+        let booked = receipt.booked(deposit_items);
+        let postings = books::postings(&booked);
+        self.postings.entry(day.clone()).or_default().add(&postings);
+        self.add_total(&day, receipt, &booked, SalesFigures::of(&postings));
+        if let Some(word) = held_as(receipt) {
             // The row offsets the money, so that the ways of payment still add up to the sales.
-            let sums = self.tenders.entry((day.clone(), word.to_owned())).or_default();
+            let sums = &mut self.tenders.entry((day.clone(), word.to_owned())).or_default().sums;
             sums.receipts += 1;
             sums.add(receipt.kind, -receipt.total.minor(), 0);
         } else {
-            self.add_lines(&day, receipt);
-            taxes::add(&mut self.taxes, &day, receipt);
+            self.add_lines(&day, receipt, &booked);
             self.add_customers(&day, receipt);
         }
         self.add_tenders(day, receipt);
     }
 
-    /// Adds the receipt as a whole to its hour, its cashier and its store.
-    fn add_total(&mut self, day: &DayKey, receipt: &Receipt, is_revenue: bool) {
+    /// Adds the receipt as a whole to its hour, its cashier, its store and its shift.
+    fn add_total(&mut self, day: &DayKey, receipt: &Receipt, booked: &BookedReceipt<'_>, sold: SalesFigures) {
         let kind = receipt.kind;
-        let total = if is_revenue { receipt.total.minor() } else { 0 };
+        let till = i64::from(receipt.till.0);
+        let total = if receipt.moves_only_money() { 0 } else { receipt.total.minor() };
         let vat = receipt.vat.iter().map(|sum| sum.amount.minor()).sum();
-        let hour =
-            self.hours.entry((day.clone(), i64::from(receipt.till.0), i64::from(receipt.at.hour()))).or_default();
+        let hour = self.hours.entry((day.clone(), till, i64::from(receipt.at.hour()))).or_default();
         let cashier = self.cashiers.entry((day.clone(), receipt.operator.0.clone())).or_default();
-        for sums in [hour, &mut cashier.sums, self.stores.entry(day.clone()).or_default()] {
-            sums.receipts += 1;
-            sums.add(kind, total, vat);
+        for seller in [hour, &mut cashier.sums, self.stores.entry(day.clone()).or_default()] {
+            seller.sums.receipts += 1;
+            seller.sums.add(kind, total, vat);
+            seller.sums.net_sales += sold.net_sales.minor();
+            seller.sale_receipts += i64::from(booked.is_sale());
+            seller.goods_discounts += sold.discounts.minor();
+            seller.goods_returns += sold.returns.minor();
         }
+        let shift = self.shifts.entry((day.clone(), till, i64::from(receipt.shift))).or_default();
+        shift.receipts += 1;
+        shift.net_sales += sold.net_sales.minor();
 
+        let discounts: i64 = receipt.lines.iter().filter(|line| !line.voided).map(manual_discounts).sum();
         match kind {
-            ReceiptKind::Sale => {
-                cashier.discounts += receipt.lines.iter().filter(|line| !line.voided).map(manual_discounts).sum::<i64>()
-            }
+            ReceiptKind::Sale => cashier.discounts += discounts,
             ReceiptKind::Return if receipt.is_without_receipt() => cashier.without_receipt += total,
-            ReceiptKind::Return => {}
+            ReceiptKind::Return => cashier.returned_discounts += discounts,
         }
     }
 
     /// Adds the lines to their items and their VAT rates.
-    fn add_lines(&mut self, day: &DayKey, receipt: &Receipt) {
+    fn add_lines(&mut self, day: &DayKey, receipt: &Receipt, booked: &BookedReceipt<'_>) {
         let kind = receipt.kind;
         let items = self.items.entry(day.clone()).or_default();
         let mut turnover: BTreeMap<i64, RateTurnover> = BTreeMap::new();
-        for line in receipt.lines.iter().filter(|line| !line.voided) {
+        for (line, booked) in receipt.lines.iter().filter(|line| !line.voided).zip(&booked.lines) {
+            let net_sales = booked.net_sales(kind).minor();
             let item = items.entry(line.code.0.as_str().into()).or_default();
             if item.name != line.name {
                 item.name = line.name.as_str().into();
@@ -172,16 +216,20 @@ impl DayTotals {
             };
             item.sums.receipts += 1;
             item.sums.add(kind, line.amount.minor(), line.vat.minor());
-            turnover.entry(line.vat_rate.number()).or_default().amount += line.amount.minor();
+            item.sums.net_sales += net_sales;
+            let at_rate = turnover.entry(line.vat_rate.number()).or_default();
+            at_rate.amount += line.amount.minor();
+            at_rate.net_sales += net_sales;
         }
         for sum in &receipt.vat {
             turnover.entry(sum.rate.number()).or_default().vat += sum.amount.minor();
         }
 
-        for (rate, RateTurnover { amount, vat }) in turnover {
+        for (rate, RateTurnover { amount, vat, net_sales }) in turnover {
             let sums = self.rates.entry((day.clone(), rate)).or_default();
             sums.receipts += 1;
             sums.add(kind, amount, vat);
+            sums.net_sales += net_sales;
         }
     }
 
@@ -216,139 +264,39 @@ impl DayTotals {
             *taken.entry(TenderKind::Cash).or_default() -= receipt.change.minor();
         }
         for (tender, amount) in taken {
-            let sums = self.tenders.entry((day.clone(), word_of(&tender).to_owned())).or_default();
+            let TenderSums { sums, tips } = self.tenders.entry((day.clone(), word_of(&tender).to_owned())).or_default();
             sums.receipts += 1;
             sums.add(receipt.kind, amount, 0);
+            let added: i64 =
+                receipt.tenders.iter().filter(|paid| paid.tender == tender).map(|paid| paid.tip().minor()).sum();
+            *tips += if receipt.kind == ReceiptKind::Sale { added } else { -added };
         }
     }
 
     /// Returns the sums that take these out of the tables again.
     pub(crate) fn negated(mut self) -> DayTotals {
-        let by_day = self.stores.values_mut().chain(self.hours.values_mut()).chain(self.tenders.values_mut());
-        by_day.chain(self.rates.values_mut()).chain(self.customers.values_mut()).for_each(Sums::negate);
+        self.stores.values_mut().chain(self.hours.values_mut()).for_each(SellerSums::negate);
+        self.shifts
+            .values_mut()
+            .chain(self.rates.values_mut())
+            .chain(self.customers.values_mut())
+            .for_each(Sums::negate);
+        self.postings.values_mut().for_each(DayPostings::negate);
+        for tender in self.tenders.values_mut() {
+            tender.sums.negate();
+            tender.tips = -tender.tips;
+        }
         for cashier in self.cashiers.values_mut() {
             cashier.sums.negate();
             cashier.discounts = -cashier.discounts;
+            cashier.returned_discounts = -cashier.returned_discounts;
             cashier.without_receipt = -cashier.without_receipt;
         }
         for item in self.items.values_mut().flat_map(HashMap::values_mut) {
             item.sums.negate();
             item.quantity = -item.quantity;
         }
-        for sums in self.taxes.values_mut() {
-            *sums = TaxSums { receipts: -sums.receipts, base: -sums.base, exempt: -sums.exempt, tax: -sums.tax };
-        }
+
         self
     }
-
-    /// Add these sums to the tables.
-    pub(crate) async fn write(self, writes: &mut Writes<'_>) -> Result<(), DbErr> {
-        // These come first, because a store's row is the lock of its sums by cashier.
-        let mut rows: Vec<Value> = Vec::new();
-        for ((day, store), sums) in self.stores {
-            rows.extend([day.into(), store.into()]);
-            rows.extend([sums.receipts, sums.sales, sums.returns, sums.vat].map(Value::from));
-        }
-        bulk::add(writes, &SALES_STORE, rows).await?;
-        write_cashiers(writes, self.cashiers).await?;
-
-        let mut rows: Vec<Value> = Vec::new();
-        for (((day, store), till, hour), sums) in self.hours {
-            rows.extend([day.into(), store.into(), till.into(), hour.into()]);
-            rows.extend([sums.receipts, sums.sales, sums.returns, sums.vat].map(Value::from));
-        }
-        bulk::add(writes, &SALES_HOUR, rows).await?;
-
-        let mut rows = RowBuffer::new(BulkStatement::Upsert(&SALES_ITEM));
-        for ((day, store), items) in &self.items {
-            // Rows are locked in the order of their keys, which is also the quickest for the index.
-            let mut items = Vec::from_iter(items);
-            items.sort_by_cached_key(|(code, _)| (leading_bytes(code), *code));
-            for (code, ItemSums { name, quantity, sums }) in items {
-                rows.value(*day).text(store).text(code);
-                rows.integers(&[sums.receipts, *quantity, sums.sales, sums.returns, sums.vat]).text(name);
-            }
-        }
-        rows.add_to(writes).await?;
-
-        let mut rows: Vec<Value> = Vec::new();
-        for (((day, store), tender), sums) in self.tenders {
-            rows.extend([day.into(), store.into(), tender.into()]);
-            rows.extend([sums.receipts, sums.sales, sums.returns].map(Value::from));
-        }
-        bulk::add(writes, &SALES_TENDER, rows).await?;
-
-        let mut rows: Vec<Value> = Vec::new();
-        for (((day, store), rate), sums) in self.rates {
-            rows.extend([day.into(), store.into(), rate.into()]);
-            rows.extend([sums.receipts, sums.sales, sums.returns, sums.vat].map(Value::from));
-        }
-        bulk::add(writes, &SALES_VAT, rows).await?;
-        taxes::write(writes, self.taxes).await?;
-
-        let mut rows: Vec<Value> = Vec::new();
-        for (((day, store), number, asset), sums) in self.customers {
-            rows.extend([number.into(), asset.into(), day.into(), store.into()]);
-            rows.extend([sums.receipts, sums.sales, sums.returns].map(Value::from));
-            rows.push(true.into());
-        }
-        bulk::add(writes, &SALES_CUSTOMER, rows).await
-    }
 }
-
-/// These numbers are in the order of their texts, and much quicker to compare.
-fn leading_bytes(text: &str) -> u128 {
-    let mut bytes = [0; size_of::<u128>()];
-    let length = text.len().min(bytes.len());
-    bytes[..length].copy_from_slice(&text.as_bytes()[..length]);
-    u128::from_be_bytes(bytes)
-}
-
-pub(crate) async fn write_cashiers(
-    writes: &mut Writes<'_>,
-    cashiers: BTreeMap<(DayKey, String), CashierSums>,
-) -> Result<(), DbErr> {
-    let mut rows: Vec<Value> = Vec::new();
-    for (((day, store), operator), CashierSums { sums, discounts, without_receipt }) in cashiers {
-        rows.extend([day.into(), store.into(), operator.into()]);
-        rows.extend([sums.receipts, sums.sales, sums.returns, sums.vat, discounts, without_receipt].map(Value::from));
-    }
-    bulk::add(writes, &SALES_CASHIER, rows).await
-}
-
-const SALES_STORE: UpsertSpec =
-    UpsertSpec::sums("sales_store", &["business_day", "store"], &["receipts", "sales", "returns", "vat"]);
-const SALES_CASHIER: UpsertSpec = UpsertSpec::sums(
-    "sales_cashier",
-    &["business_day", "store", "operator"],
-    &["receipts", "sales", "returns", "vat", "discounts", "without_receipt"],
-);
-const SALES_HOUR: UpsertSpec = UpsertSpec::sums(
-    "sales_hour",
-    &["business_day", "store", "till", "hour"],
-    &["receipts", "sales", "returns", "vat"],
-);
-
-const SALES_ITEM: UpsertSpec = UpsertSpec {
-    replace: &["name"],
-    ..UpsertSpec::sums(
-        "sales_item",
-        &["business_day", "store", "code"],
-        &["lines", "quantity", "sales", "returns", "vat"],
-    )
-};
-
-const SALES_TENDER: UpsertSpec =
-    UpsertSpec::sums("sales_tender", &["business_day", "store", "tender"], &["receipts", "sales", "returns"]);
-
-const SALES_VAT: UpsertSpec =
-    UpsertSpec::sums("sales_vat", &["business_day", "store", "rate"], &["receipts", "sales", "returns", "vat"]);
-
-const SALES_CUSTOMER: UpsertSpec = UpsertSpec {
-    replace: &["is_due"],
-    ..UpsertSpec::sums(
-        "sales_customer",
-        &["number", "asset", "business_day", "store"],
-        &["receipts", "sales", "returns"],
-    )
-};

@@ -145,7 +145,7 @@ fn business_days(context: &mut NodeContext, deps: &StoreDeps, links: &DownlinksH
 }
 
 fn sales(context: &mut NodeContext, _: &StoreDeps) -> Registration {
-    context.tree.group("trade", Strategy::OneForOne).child(backoffice::summing::old_cashiers(context.database.clone()));
+    context.tree.group("trade", Strategy::OneForOne).child(backoffice::old_days::task(context.database.clone()));
     context.tree.child(backoffice::voids::backfill(context.database.clone()));
     let sums = backoffice::day_corrections::DatedSums { database: context.database.clone(), of_features: &[] };
     context.tree.child(backoffice::day_corrections::follower(sums));

@@ -20,7 +20,7 @@ days-all-tills = all
 days-all-tills-late = all, some after closing
 days-offline-in-shift = These tills are offline with an open shift: { $tills }. If you close the day now, its figures will lack what they have not sent.
 days-without-tills = missing: { $tills }
-days-net = Net at closing
+days-net = Takings at closing
 days-corrected-by = Correction
 
 ## What came to a day after it was closed
@@ -31,8 +31,8 @@ days-reported = reported
 days-not-reported = not reported
 corrections-receipts-then = Receipts at closing
 corrections-receipts-now = Receipts now
-corrections-net-then = Net at closing
-corrections-net-now = Net now
+corrections-net-then = Takings at closing
+corrections-net-now = Takings now
 corrections-difference = Difference
 
 ## Receipts that count for a wrong day

@@ -31,8 +31,8 @@ days-reported = данные были
 days-not-reported = данных не было
 corrections-receipts-then = Чеков было
 corrections-receipts-now = Чеков стало
-corrections-net-then = Выручка была
-corrections-net-now = Выручка стала
+corrections-net-then = Выручка при закрытии
+corrections-net-now = Выручка сейчас
 corrections-difference = Разница
 
 ## Receipts that count for a wrong day

@@ -20,7 +20,7 @@ days-all-tills = усі
 days-all-tills-late = усі, деякі після закриття
 days-offline-in-shift = Ці каси не на зв’язку, а зміна на них відкрита: { $tills }. Якщо закрити день зараз, у його підсумках не буде того, що вони не передали.
 days-without-tills = немає від кас: { $tills }
-days-net = Виторг на момент закриття
+days-net = Виторг під час закриття
 days-corrected-by = Виправлення
 
 ## Що надійшло після закриття дня
@@ -31,8 +31,8 @@ days-reported = дані були
 days-not-reported = даних не було
 corrections-receipts-then = Чеків було
 corrections-receipts-now = Чеків стало
-corrections-net-then = Виторг був
-corrections-net-now = Виторг став
+corrections-net-then = Виторг під час закриття
+corrections-net-now = Виторг зараз
 corrections-difference = Різниця
 
 ## Receipts that count for a wrong day

@@ -11,7 +11,7 @@ use link::incoming::IncomingDocument;
 use messages::codec::stored::compress;
 use messages::codec::to_body;
 use messages::v1::document::ReceiptParked;
-use messages::v1::receipt::Receipt;
+use messages::v1::receipt::{DepositItems, Receipt};
 use receipt_index::{DigestBatch, DigestRows};
 use sea_orm::{DatabaseTransaction, DbErr, Value};
 use trade::receipts::StoredReceiptKind;
@@ -22,7 +22,7 @@ use super::returned::ReturnChanges;
 use super::stored_sequence;
 use super::tills::TillStates;
 use crate::misdated::doubted;
-use crate::totals::DayTotals;
+use crate::totals::{DayTotals, deposit_items};
 use crate::voids::{self, VOIDED_LINE};
 
 /// This many digests take about as long as the database takes for one insert.
@@ -48,7 +48,6 @@ pub(super) struct LedgerBatch<'a> {
     receipts: Vec<NewReceipt<'a>>,
     voids: Vec<Value>,
     serials: Vec<Value>,
-    totals: DayTotals,
     returned: ReturnChanges<'a>,
     marks: MarkChanges,
     parked: ParkedChanges,
@@ -61,7 +60,6 @@ impl<'a> LedgerBatch<'a> {
             ReceiptKind::Return => StoredReceiptKind::Return,
         };
         self.add_row(receipt, kind, body);
-        self.totals.add(receipt, receipt.business_day);
         self.marks.closed(receipt);
         self.add_serials(receipt);
         self.returned.add(receipt);
@@ -92,15 +90,22 @@ impl<'a> LedgerBatch<'a> {
     }
 
     pub(super) async fn write(self, transaction: &DatabaseTransaction, tills: TillStates) -> Result<(), DbErr> {
+        let closed = Vec::from_iter(self.receipts.iter().filter(|new| new.kind.is_closed()).map(|new| new.receipt));
+        let deposit_items = deposit_items::learn(transaction, &closed).await?;
+        let mut totals = DayTotals::default();
+        for receipt in closed {
+            totals.add(receipt, receipt.business_day, &deposit_items);
+        }
+
         let mut writes = Writes::new(transaction);
         let storing = async {
             // The sums come first, because the bodies of a large batch are being compressed on another thread.
-            self.totals.write(&mut writes).await?;
+            totals.write(&mut writes).await?;
             let rows = self.receipts.iter().flat_map(receipt_row).collect();
             bulk::add(&mut writes, &RECEIPT, rows).await
         };
         // The digests are made while the database works.
-        let (stored, digests) = tokio::join!(biased; storing, digests_of(&self.receipts));
+        let (stored, digests) = tokio::join!(biased; storing, digests_of(&self.receipts, &deposit_items));
         stored?;
         digests?.write(&mut writes).await?;
         bulk::add(&mut writes, &VOIDED_LINE, self.voids).await?;
@@ -116,10 +121,10 @@ impl<'a> LedgerBatch<'a> {
     }
 }
 
-async fn digests_of(receipts: &[NewReceipt<'_>]) -> Result<DigestRows, DbErr> {
+async fn digests_of(receipts: &[NewReceipt<'_>], deposit_items: &DepositItems) -> Result<DigestRows, DbErr> {
     let mut digests = DigestBatch::default();
     for (nth, new) in (1..).zip(receipts) {
-        digests.add(new.receipt, new.kind);
+        digests.add(new.receipt, new.kind, deposit_items);
         if nth % DIGESTS_AT_ONCE == 0 {
             tokio::task::yield_now().await;
         }

@@ -76,7 +76,7 @@ async fn best_sellers(page: &PanelPage, period: &ReportArguments) -> Result<Pane
     Ok(Panel {
         position: 10,
         title: page.tr("home-best"),
-        link: Some(PageLink::new(page.tr("see-all"), report + "&sort=-net")),
+        link: Some(PageLink::new(page.tr("see-all"), report + "&sort=-net_sales")),
         rows,
         empty: page.tr("home-no-sales"),
         ..Panel::default()

@@ -46,10 +46,10 @@ fn figures(page: &Page<ViewSales, TradeState>, hours: &ReportTable, is_today: bo
         Some(last) if is_today => last + 1,
         _ => hours.rows.len(),
     };
-    let net = sum(hours, "net", rows);
-    let net_before = sum(hours, "net_before", rows);
-    let receipts = sum(hours, "receipts", rows);
-    let receipts_before = sum(hours, "receipts_before", rows);
+    let net = sum(hours, "net_sales", rows);
+    let net_before = sum(hours, "net_sales_before", rows);
+    let receipts = sum(hours, "sale_receipts", rows);
+    let receipts_before = sum(hours, "sale_receipts_before", rows);
 
     let note = if rows < hours.rows.len() { "day-before-so-far" } else { "day-before" };
     let figure = |name, now, before: String| {
@@ -58,16 +58,20 @@ fn figures(page: &Page<ViewSales, TradeState>, hours: &ReportTable, is_today: bo
     let money = |minor| page.amount(Money::from_minor(minor));
     let basket = |net, receipts| average(net, receipts).map_or(NOTHING.to_owned(), money);
     vec![
-        figure("column-net", money(net), money(net_before)),
-        figure("column-receipts", l10n.count(receipts), l10n.count(receipts_before)),
+        figure("column-net-sales", money(net), money(net_before)),
+        figure("column-sale-receipts", l10n.count(receipts), l10n.count(receipts_before)),
         figure("column-basket", basket(net, receipts), basket(net_before, receipts_before)),
     ]
 }
 
 /// Returns the index of its row.
 fn last_hour_with_receipts(hours: &ReportTable) -> Option<usize> {
-    let receipts = hours.column("receipts")?;
-    hours.rows.iter().rposition(|row| row[receipts] != ReportCell::Count(0))
+    let receipts = hours.column("sale_receipts")?;
+    let net = hours.column("net_sales")?;
+    hours
+        .rows
+        .iter()
+        .rposition(|row| row[receipts] != ReportCell::Count(0) || row[net] != ReportCell::Money(Money::ZERO))
 }
 
 fn filter(page: &Page<ViewSales, TradeState>, store: &str, day: NaiveDate, today: NaiveDate) -> Section {
@@ -187,8 +191,11 @@ impl DayReports<'_> {
     async fn compare(&self, by: &str) -> Result<Comparison, HttpError> {
         let l10n = &self.page.l10n;
         let arguments = ReportArguments { by: Some(by.to_owned()), ..self.arguments.clone() };
-        let mut data =
-            CompareReport.run(&self.page.reader, &arguments).await.map_err(|error| refused_in(l10n, error))?;
+        let mut data = CompareReport
+            .run(&self.page.reader, &arguments)
+            .await
+            .map_err(|error| refused_in(l10n, error))?
+            .for_people();
         crate::reports::gaps::sort_hours(&mut data, self.page.clock_of(&arguments).day_rule());
         let title = l10n.tr_with("sales-by-what", [("by", l10n.tr(&format!("by-{by}")).into())]);
         Ok(Comparison { section: self.section(title, CompareReport.spec().name, &data, &arguments), data })
@@ -199,7 +206,7 @@ impl DayReports<'_> {
         let spec = CashiersReport.spec();
         let data =
             CashiersReport.run(&self.page.reader, &self.arguments).await.map_err(|error| refused_in(l10n, error))?;
-        Ok(self.section(spec.title(l10n), spec.name, &data, &self.arguments))
+        Ok(self.section(spec.title(l10n), spec.name, &data.for_people(), &self.arguments))
     }
 
     fn section(&self, title: String, report: &str, data: &ReportTable, arguments: &ReportArguments) -> Section {

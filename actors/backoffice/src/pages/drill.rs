@@ -20,7 +20,7 @@ const KEYS: [(&str, &str); 11] = [
     ("tender", "tender"),
 ];
 /// The first of these columns that a report has carries the link.
-const LINKED: [&str; 7] = ["number", "receipt", "receipts", "lines", "net", "shift", "hour"];
+const LINKED: [&str; 8] = ["number", "receipt", "receipts", "lines", "net_sales", "net", "shift", "hour"];
 
 /// Returns the address of a search for receipts. The report's days and store apply unless `pairs` name others.
 pub(super) fn receipts(arguments: &ReportArguments, mut pairs: Vec<(&str, String)>) -> String {
@@ -47,7 +47,7 @@ fn receipt_address<'a>(parts: impl Iterator<Item = &'a str>) -> String {
 
 /// In the report of cashiers these columns lead to their own receipts.
 const KINDS: [(&str, &str); 3] = [
-    ("hand_discounts", "with_discounts"),
+    ("kept_discounts", "with_discounts"),
     ("without_receipt", "return_without_receipt"),
     ("voided_lines", "with_voids"),
 ];

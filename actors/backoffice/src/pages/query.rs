@@ -112,7 +112,7 @@ impl ReportQuery {
             Err(refusal) => Err(refusal),
         };
         match result {
-            Ok(data) => ReportForPage { data, refusal: None },
+            Ok(data) => ReportForPage { data: data.for_people(), refusal: None },
             Err(refusal) => ReportForPage { data: ReportTable::default(), refusal: Some(refusal) },
         }
     }

@@ -7,8 +7,8 @@ use web::page_layout::PageLayout;
 use web::report::BoundReport;
 use web::rights::ViewSales;
 
-use super::{TradeState, reports, sales};
-use crate::reports::sales::{SALES, STORE_SALES};
+use super::{TradeState, reports, sales, summary};
+use crate::reports::sales::STORE_SALES;
 
 pub(super) async fn page(page: Page<ViewSales, TradeState>) -> HttpResult {
     let language = page.l10n.language();
@@ -18,7 +18,7 @@ pub(super) async fn page(page: Page<ViewSales, TradeState>) -> HttpResult {
         let about = l10n.find(&format!("index-{}", name.replace('_', "-"))).unwrap_or_else(|| report.spec.about(&l10n));
         PanelRow {
             title: report.spec.title(&l10n),
-            href: if name == SALES.name { sales::PATH.to_owned() } else { reports::path(name) },
+            href: own_page(name).map_or_else(|| reports::path(name), str::to_owned),
             note: about.split_inclusive(". ").next().unwrap_or_default().to_owned(),
             ..PanelRow::default()
         }
@@ -40,4 +40,12 @@ pub(super) async fn page(page: Page<ViewSales, TradeState>) -> HttpResult {
     let saved = page.link("reports-saved", "/saved-reports".to_owned());
     layout.actions.extend(saved.into_iter().chain(misdated).map(|(label, href)| PageLink::new(label, href)));
     page.render_sheet(&page.tr("reports-menu"), reports::PATH, &layout)
+}
+
+fn own_page(report: &str) -> Option<&'static str> {
+    match report {
+        "sales" => Some(sales::PATH),
+        "summary" => Some(summary::PATH),
+        _ => None,
+    }
 }

@@ -42,6 +42,9 @@ pub async fn page(page: Page<ViewSales, TradeState>, query: Query<query::ReportQ
     // The filter would send a refused grouping again.
     arguments.by.take_if(|by| !report.spec.by.contains(&by.as_str()));
     let by = arguments.by.get_or_insert_with(|| report.spec.by[0].to_owned()).clone();
+    if let Some(taken) = data.column("taken") {
+        data.rows.retain(|row| matches!(row[taken], ReportCell::Money(_)));
+    }
     let directory = page.site.directory();
     sort_hours(&mut data, page.clock_of(&arguments).day_rule());
     // The chart keeps the order of time, however the table is sorted.
@@ -109,7 +112,7 @@ pub(super) fn item_cell(names: &ItemNames, key: &ReportCell) -> Option<Cell> {
 /// The keys that the table or the chart shows.
 fn visible_keys(data: &ReportTable) -> Vec<String> {
     let mut largest = Vec::from_iter(&data.rows);
-    let net = data.column("net").unwrap_or_default();
+    let net = data.column("net_sales").unwrap_or_default();
     largest.sort_by_key(|row| Reverse(if let ReportCell::Money(net) = row[net] { net } else { Money::ZERO }));
     data.rows
         .iter()
@@ -126,7 +129,7 @@ pub(super) fn chart(
     data: &ReportTable,
     names: &BTreeMap<String, String>,
 ) -> Option<ReportChart> {
-    let net = data.column("net")?;
+    let net = data.column("net_sales").or(data.column("taken"))?;
     let mut bars: Vec<(&ReportCell, Money)> = data
         .rows
         .iter()

@@ -41,7 +41,7 @@ pub(super) async fn contribute(page: &Page<(), TradeState>, seller: &SellerTopic
     let figures = vec![
         KeyFigure::new(page.tr("seller-today"), page.amount(net_on(today))),
         KeyFigure { trend, ..weekly("seller-net", page.amount(Money::from_minor(net))) },
-        weekly("column-receipts", l10n.count(week_before(today, |sold| sold.receipts))),
+        weekly("column-sale-receipts", l10n.count(week_before(today, |sold| sold.receipts))),
         weekly("column-returns", page.amount(Money::from_minor(week_before(today, |sold| sold.returns)))),
     ];
 

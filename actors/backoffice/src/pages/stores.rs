@@ -88,7 +88,7 @@ fn unsent(l10n: &Localizer, count: u64, is_exact: bool) -> Cell {
 
 fn net_today(l10n: &Localizer, store: &StoreView<'_>) -> Cell {
     let sold = store.now.sold();
-    let net = Cell::text(l10n.money(Money::from_minor(sold.net())));
+    let net = Cell::text(l10n.money(Money::from_minor(sold.amount)));
     match (store.contact, sold.receipts) {
         (ContactStatus::Online | ContactStatus::Closed, _) => net,
         (_, 0) => Cell::text(l10n.tr("state-unknown")).tone("quiet"),

@@ -13,6 +13,7 @@ use web::report::ReportArguments;
 
 use super::rows::within;
 use super::sales::{ItemNetSales, chain_sales};
+use super::sum_columns::SumsSchema;
 use super::sums::{DaySources, days};
 use crate::summing::SALES_CHAIN;
 
@@ -51,7 +52,10 @@ async fn rank(
     sources: DaySources,
 ) -> Result<Vec<ItemNetSales>, DbErr> {
     let DaySources { chained, others, .. } = sources;
-    let mut sold = Query::select().expr(Expr::cust("code, sales - returns AS net")).from("sales_item").take();
+    let mut sold = Query::select()
+        .expr(Expr::cust(format!("code, {} AS net", SumsSchema::Current.net_sales())))
+        .from("sales_item")
+        .take();
     if chained.is_empty() {
         sold.cond_where(within(period));
     } else {
@@ -85,7 +89,7 @@ pub(crate) async fn store_rankings(database: &Database, last_day: NaiveDate) -> 
         let mut values = Vec::<Value>::new();
         for ItemNetSales { code, net } in rank(&database.reader, &period, sources).await? {
             values.extend([name.as_str().into(), last_day.into(), code.into(), "".into()]);
-            values.extend([receipts, net, 0, 0].map(Value::from));
+            values.extend([receipts, net, 0, 0, net, 0, 0, 0, 0].map(Value::from));
         }
         let transaction = database.begin().await?;
         let delete = "DELETE FROM sales_chain WHERE summed_by = $1 AND business_day = $2";

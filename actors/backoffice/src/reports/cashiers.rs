@@ -12,13 +12,16 @@ use web::report::{
 };
 
 use super::rows::{DOCUMENTS_MAX, operator_names, within};
+use super::sum_columns::{SumsSchema, sum_as};
 use super::trade_spec;
 
 #[derive(Default, FromQueryResult)]
 struct CashierSales {
     receipts: i64,
     net: i64,
+    net_sales: i64,
     discounts: i64,
+    returned_discounts: i64,
     without_receipt: i64,
 }
 
@@ -55,14 +58,11 @@ struct CashierFigures {
     drawer_openings: i64,
 }
 
-const SALES_SUMS: &str = "CAST(SUM(receipts) AS BIGINT) AS receipts, CAST(SUM(sales - returns) AS BIGINT) AS net, \
-                          CAST(SUM(discounts) AS BIGINT) AS discounts, \
-                          CAST(SUM(without_receipt) AS BIGINT) AS without_receipt";
 const VOID_SUMS: &str = "COUNT(*) AS lines, CAST(SUM(amount) AS BIGINT) AS amount";
 
-fn select_by_operator(arguments: &ReportArguments, table: &'static str, sums: &'static str) -> SelectStatement {
+fn select_by_operator(arguments: &ReportArguments, table: &'static str, sums: &str) -> SelectStatement {
     let mut select = Query::select();
-    select.column("operator").expr(Expr::cust(sums)).from(table).cond_where(within(arguments));
+    select.column("operator").expr(Expr::cust(sums.to_owned())).from(table).cond_where(within(arguments));
     select.group_by_col("operator").limit(DOCUMENTS_MAX as u64 + 1).take()
 }
 
@@ -72,8 +72,17 @@ async fn read_figures(
 ) -> Result<BTreeMap<String, CashierFigures>, ReportError> {
     let mut openings = select_by_operator(arguments, "audit", "COUNT(*) AS openings");
     openings.cond_where(Expr::cust("kind = 'drawer_opened'"));
+    let schema = SumsSchema::of(arguments);
+    let sales_sums = [
+        sum_as("receipts", "receipts"),
+        sum_as("sales - returns", "net"),
+        sum_as(&schema.net_sales(), "net_sales"),
+        sum_as("discounts", "discounts"),
+        sum_as(&schema.column("returned_discounts", "0"), "returned_discounts"),
+        sum_as("without_receipt", "without_receipt"),
+    ];
     let (sales, voids, drawers) = try_join!(
-        select_by_operator(arguments, "sales_cashier", SALES_SUMS).fetch_rows::<SalesRow>(database),
+        select_by_operator(arguments, "sales_cashier", &sales_sums.join(", ")).fetch_rows::<SalesRow>(database),
         select_by_operator(arguments, "voided_line", VOID_SUMS).fetch_rows::<VoidsRow>(database),
         openings.fetch_rows::<DrawerRow>(database),
     )?;
@@ -123,6 +132,14 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
         .count("voided_lines", |(_, sums)| sums.voids.lines)
         .summed()
         .money("voided", |(_, sums)| sums.voids.amount)
-        .summed();
-    Ok(rows.count("drawers_opened", |(_, sums)| sums.drawer_openings).summed().table())
+        .summed()
+        .count("drawers_opened", |(_, sums)| sums.drawer_openings)
+        .summed()
+        .money("net_sales", |(_, sums)| sums.sales.net_sales)
+        .summed()
+        .in_place_of(&["net"])
+        .money("kept_discounts", |(_, sums)| sums.sales.discounts - sums.sales.returned_discounts)
+        .summed()
+        .in_place_of(&["hand_discounts"]);
+    Ok(rows.table())
 }

@@ -92,12 +92,20 @@ impl Report<DatabaseConnection> for CompareReport {
 struct PeriodSales {
     /// By item or group these are lines.
     receipts: i64,
+    /// It keeps its released meaning, with tax and money held.
     net: i64,
+    sale_receipts: i64,
+    net_sales: i64,
 }
 
 impl PeriodSales {
     fn of(sums: &SalesSums) -> PeriodSales {
-        PeriodSales { receipts: sums.counted, net: sums.sales - sums.returns }
+        PeriodSales {
+            receipts: sums.counted,
+            net: sums.sales - sums.returns,
+            sale_receipts: sums.sale_receipts,
+            net_sales: sums.net_sales,
+        }
     }
 }
 
@@ -112,7 +120,7 @@ struct ComparedRow {
 
 impl ComparedRow {
     fn difference(&self) -> i64 {
-        self.now.net - self.before.net
+        self.now.net_sales - self.before.net_sales
     }
 }
 
@@ -194,20 +202,46 @@ fn table_of(rows: Vec<ComparedRow>, by: &'static str) -> ReportTable {
         .summed()
         .money("net_before", |row| row.before.net)
         .summed()
-        .money("difference", |row| row.difference())
+        .money("difference", |row| row.now.net - row.before.net)
         .summed()
-        .quantity("percent", |row| percent(row.difference(), row.before.net));
+        .quantity("percent", |row| percent(row.now.net - row.before.net, row.before.net));
     if matches!(by, "product" | "group") {
-        return report.table();
+        return with_net_sales(report).table();
     }
-    report
+    let report = report
         .count("receipts", |row| row.now.receipts)
         .summed()
         .count("receipts_before", |row| row.before.receipts)
         .summed()
         .money("basket", |row| average(row.now.net, row.now.receipts))
-        .money("basket_before", |row| average(row.before.net, row.before.receipts))
+        .money("basket_before", |row| average(row.before.net, row.before.receipts));
+    with_net_sales(report)
+        .count("sale_receipts", |row| row.now.sale_receipts)
+        .summed()
+        .in_place_of(&["receipts"])
+        .count("sale_receipts_before", |row| row.before.sale_receipts)
+        .summed()
+        .in_place_of(&["receipts_before"])
+        .money("average_sale", |row| average(row.now.net_sales, row.now.sale_receipts))
+        .in_place_of(&["basket"])
+        .money("average_sale_before", |row| average(row.before.net_sales, row.before.sale_receipts))
+        .in_place_of(&["basket_before"])
         .table()
+}
+
+fn with_net_sales(report: ReportBuilder<&ComparedRow>) -> ReportBuilder<&ComparedRow> {
+    report
+        .money("net_sales", |row| row.now.net_sales)
+        .summed()
+        .in_place_of(&["net"])
+        .money("net_sales_before", |row| row.before.net_sales)
+        .summed()
+        .in_place_of(&["net_before"])
+        .money("net_sales_difference", |row| row.difference())
+        .summed()
+        .in_place_of(&["difference"])
+        .quantity("net_sales_percent", |row| percent(row.difference(), row.before.net_sales))
+        .in_place_of(&["percent"])
 }
 
 /// Divides an amount in minor units by `count`, if that is positive.

@@ -36,8 +36,12 @@ pub(crate) async fn of_day(
     for (code, item) in items {
         let only_name = item.name.filter(|_| has_names).map(|name| name.replace('\0', " "));
         let name = only_name.or_else(|| last_names.remove(&code)).unwrap_or_default();
-        let TalliedSums { lines, sales, returns, vat } = item.sums;
-        rows.push(SalesSumsRow { key: code, sums: SalesSums { name, counted: lines, sales, returns, vat } });
+        let TalliedSums { lines, sales, returns, vat, .. } = item.sums;
+        let net_sales = item.sums.net_sales();
+        rows.push(SalesSumsRow {
+            key: code,
+            sums: SalesSums { name, counted: lines, sales, returns, vat, net_sales, ..SalesSums::default() },
+        });
     }
     Ok(Some(rows))
 }

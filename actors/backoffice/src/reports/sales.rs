@@ -1,15 +1,15 @@
 //! Sales: by day, store, till, product, hour, tender, VAT rate, group, cashier, style or brand, read from the sums and
 //! never from receipts. "Product" is the released word for one item here, so a product with all its variants is a style.
 //!
-//! Columns after the grouping key: `receipts` (`lines` by product or group), `sales`, `returns`, `net` (sales less
-//! returns) and `vat` (included in net). Amounts include VAT. Grouping by product has no `receipts`, because a receipt
-//! has many products. Grouping by tender has no `vat`, because a tender covers all rates of a receipt.
+//! `receipts`, `sales`, `returns`, `net` and `vat` keep their released meaning: all receipts, with tax and money held.
+//! Pages show the columns after them instead. A tender has no tax and no net sales, because it pays for a whole receipt.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::NaiveDate;
 use db::QueryExt;
 use db::filter::SqlFilter;
+use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use link::datasets::read::by_keys;
 use messages::v1::catalogue::{ITEMS, Item};
@@ -22,7 +22,8 @@ use web::report::{
 };
 
 use super::rows::{operator_names, within};
-use super::sums::{NameColumn, days, is_by_items, summed};
+use super::sum_columns::{JOINED_NET_SALES, SumsSchema, sum_as};
+use super::sums::{NameColumn, SalesSums, days, is_by_items, summed};
 use super::trade_spec;
 
 const BY: [&str; 11] =
@@ -73,7 +74,40 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
         let name = if by == "vat" { "vat_amount" } else { "vat" };
         report = report.money(name, |(_, sums)| sums.vat).summed();
     }
-    Ok(report.table())
+    Ok(with_net_sales(report, by).table())
+}
+
+type SalesColumns<'a> = ReportBuilder<&'a (String, SalesSums)>;
+
+fn with_net_sales<'a>(report: SalesColumns<'a>, by: &str) -> SalesColumns<'a> {
+    let net_sales = |report: SalesColumns<'a>, replaced| {
+        report.money("net_sales", |(_, sums)| sums.net_sales).summed().in_place_of(replaced)
+    };
+    let tax = |report: SalesColumns<'a>| report.money("tax", |(_, sums)| sums.vat).summed().in_place_of(&["vat"]);
+    match by {
+        "tender" => {
+            // The rows that offset deposits and debts are no ways to pay.
+            let is_tender = |key: &str| TenderKind::ALL.iter().any(|tender| tender.name() == key);
+            let report = report.money("tips", |(_, sums)| sums.tips).summed().in_place_of(&["sales"]);
+            let taken =
+                |(key, sums): &&(String, SalesSums)| is_tender(key).then_some(sums.sales - sums.returns + sums.tips);
+            report.money("taken", taken).summed().in_place_of(&["net"])
+        }
+        "vat" => net_sales(report, &["net", "sales", "returns"]),
+        _ if is_by_items(by) => {
+            let report = report.money("refunded", |(_, sums)| sums.returns).summed().in_place_of(&["returns"]);
+            tax(net_sales(report, &["net", "sales"]))
+        }
+        _ => {
+            let mut report =
+                report.count("sale_receipts", |(_, sums)| sums.sale_receipts).summed().in_place_of(&["receipts"]);
+            let gross = |(_, sums): &&(String, SalesSums)| sums.net_sales + sums.goods_discounts + sums.goods_returns;
+            report = report.money("gross_sales", gross).summed().in_place_of(&["sales"]);
+            report = report.money("goods_discounts", |(_, sums)| sums.goods_discounts).summed().in_place_of(&["sales"]);
+            report = report.money("goods_returns", |(_, sums)| sums.goods_returns).summed().in_place_of(&["returns"]);
+            tax(net_sales(report, &["net"]))
+        }
+    }
 }
 
 fn rate_of(key: &str) -> VatRate {
@@ -139,7 +173,7 @@ pub async fn items_sold_since(
 /// SQLite, which would read all of `t` for each row of `s` without `date`.
 pub(super) const SAME_DAY_AND_STORE: &str = "t.business_day = date(s.business_day) AND t.store = s.store";
 
-/// An item's sales less its returns. The amount is in minor units.
+/// An item's net sales. The amount is in minor units.
 #[derive(FromQueryResult)]
 pub(crate) struct ItemDaySales {
     pub(crate) business_day: NaiveDate,
@@ -153,7 +187,7 @@ pub(crate) async fn item_days(
     code: &str,
 ) -> Result<Vec<ItemDaySales>, ReportError> {
     let net = format!(
-        "CAST(SUM((SELECT t.sales - t.returns FROM sales_item t WHERE {SAME_DAY_AND_STORE} AND t.code = $1)) AS BIGINT)"
+        "CAST(SUM((SELECT {JOINED_NET_SALES} FROM sales_item t WHERE {SAME_DAY_AND_STORE} AND t.code = $1)) AS BIGINT)"
     );
     let chained = days(database, arguments, "product").await?.chained;
     let mut filter = SqlFilter::default();
@@ -178,7 +212,7 @@ pub(crate) async fn item_days(
 /// Selects `code` and `net` from the chain's sums by item.
 pub(super) fn chain_sales(days: Vec<NaiveDate>) -> SelectStatement {
     Query::select()
-        .expr(Expr::cust("key AS code, sales - returns AS net"))
+        .expr(Expr::cust(format!("key AS code, {} AS net", SumsSchema::Current.net_sales())))
         .from("sales_chain")
         .and_where(Expr::col("summed_by").eq("product"))
         .and_where(Expr::col("business_day").is_in(days))
@@ -201,7 +235,7 @@ pub(crate) async fn item_totals(
     let mut filter = trading_days(arguments);
     filter.among("t.code", Some(codes));
     let select = format!(
-        "SELECT t.code, CAST(SUM(t.sales - t.returns) AS BIGINT) AS net FROM sales_store s CROSS JOIN sales_item t \
+        "SELECT t.code, CAST(SUM({JOINED_NET_SALES}) AS BIGINT) AS net FROM sales_store s CROSS JOIN sales_item t \
          WHERE {} GROUP BY t.code",
         filter.sql
     );
@@ -238,10 +272,14 @@ pub(crate) async fn seller_days(
             "sales_cashier"
         }
     };
+    let sums = [
+        sum_as("COALESCE(t.sale_receipts, t.receipts)", "receipts"),
+        sum_as("COALESCE(t.goods_returns, t.returns)", "returns"),
+        sum_as(JOINED_NET_SALES, "net"),
+    ];
     let select = format!(
-        "SELECT t.business_day, CAST(SUM(t.receipts) AS BIGINT) AS receipts, CAST(SUM(t.returns) AS BIGINT) AS returns, \
-         CAST(SUM(t.sales - t.returns) AS BIGINT) AS net FROM sales_store s CROSS JOIN {table} t \
-         WHERE {} GROUP BY t.business_day",
+        "SELECT t.business_day, {} FROM sales_store s CROSS JOIN {table} t WHERE {} GROUP BY t.business_day",
+        sums.join(", "),
         filter.sql
     );
     Ok(db::sql(select, filter.values).fetch_rows(database).await?)

@@ -10,6 +10,7 @@ use sea_orm::{Condition, DatabaseConnection, ExprTrait, FromQueryResult};
 use web::report::{Report, ReportArguments, ReportColumn, ReportError, ReportFuture, ReportResult, ReportSpec};
 
 use super::rows::{StoredShiftKey, local_ms, of_shifts, opening_time, read_of, shifts, within};
+use super::sum_columns::sum_as;
 use super::trade_spec;
 
 pub struct ShiftsReport;
@@ -28,12 +29,13 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
     let mut rows = Vec::new();
     let shifts = shifts(database, arguments, Condition::all()).await?;
     let mut open = running_totals(database, arguments).await?;
+    let mut net_sales = net_sales(database, arguments).await?;
     for shift in shifts {
         let figures = match &shift.totals {
             Some(body) => closing_figures(&read_of(&shift, body)?),
             None => open.remove(&StoredShiftKey::of(&shift)).unwrap_or_default(),
         };
-        rows.push(ShiftRow { shift, figures });
+        rows.push(ShiftRow { net_sales: net_sales.remove(&StoredShiftKey::of(&shift)), shift, figures });
     }
 
     let report = of_shifts(rows, |row| &row.shift)
@@ -57,6 +59,8 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
         .money("counted", |row| row.shift.counted)
         .summed()
         .money("over_short", |row| row.shift.over_short)
+        .summed()
+        .money("net_sales", |row| if row.figures.receipts == 0 { Some(0) } else { row.net_sales })
         .summed();
     Ok(report.table())
 }
@@ -64,6 +68,8 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
 struct ShiftRow {
     shift: shift::Model,
     figures: ShiftFigures,
+    /// It is unknown if the receipts were no longer kept at an upgrade.
+    net_sales: Option<i64>,
 }
 
 #[derive(Default)]
@@ -136,4 +142,32 @@ async fn running_totals(
         }
     }
     Ok(all)
+}
+
+#[derive(FromQueryResult)]
+struct ShiftNetSales {
+    store: String,
+    till: i64,
+    shift: i64,
+    net_sales: i64,
+}
+
+/// A shift that has begun in the period may have sold on later days too.
+async fn net_sales(
+    database: &DatabaseConnection,
+    arguments: &ReportArguments,
+) -> Result<HashMap<StoredShiftKey, i64>, ReportError> {
+    if arguments.is_before_upgrade {
+        return Ok(HashMap::new());
+    }
+    let key = ["store", "till", "shift"];
+    let begun = Query::select().columns(key).from("shift").cond_where(within(arguments)).take();
+    let mut select = Query::select();
+    select.columns(key).expr(Expr::cust(sum_as("net_sales", "net_sales"))).from("sales_shift");
+    select.and_where(Expr::tuple(key.map(Expr::col)).in_subquery(begun)).group_by_columns(key);
+    let rows: Vec<ShiftNetSales> = select.fetch_rows(database).await?;
+    Ok(rows
+        .into_iter()
+        .map(|row| (StoredShiftKey { store: row.store, till: row.till, shift: row.shift }, row.net_sales))
+        .collect())
 }

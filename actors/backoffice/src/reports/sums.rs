@@ -16,6 +16,7 @@ use web::rights::StoreScope;
 
 use super::indexed_items;
 use super::rows::within;
+use super::sum_columns::{SumsSchema, sum_as};
 
 /// A report with more rows than this is of no use to a person, and would fill the memory of a node.
 const ROWS_MAX: usize = 200_000;
@@ -64,16 +65,30 @@ pub(crate) enum NameColumn {
     Empty,
 }
 
-/// The columns of a [`SalesSumsRow`]. The arguments are the expressions that differ between tables.
-fn sums_columns(key: &str, names: NameColumn, counted: &str, vat: &str) -> String {
-    let name = match names {
-        NameColumn::Filled => "MAX(name)",
-        NameColumn::Empty => "''",
+/// Returns the columns of a [`SalesSumsRow`]. What a table does not have is zero.
+fn sums_columns(table: &str, key: &str, names: NameColumn, schema: SumsSchema) -> String {
+    let has_names = matches!((names, table), (NameColumn::Filled, "sales_item" | "sales_chain"));
+    let name = if has_names { "MAX(name)" } else { "''" };
+    let counted = match table {
+        "sales_item" => "lines",
+        "sales_chain" => "counted",
+        _ => "receipts",
     };
-    format!(
-        "{key} AS key, {name} AS name, CAST(SUM({counted}) AS BIGINT) AS counted, CAST(SUM(sales) AS BIGINT) AS sales, \
-         CAST(SUM(returns) AS BIGINT) AS returns, CAST(SUM({vat}) AS BIGINT) AS vat"
-    )
+    let is_tenders = table == "sales_tender";
+    let is_by_seller = !matches!(table, "sales_item" | "sales_vat" | "sales_tender");
+    let or_zero = |is_kept: bool, column: String| if is_kept { column } else { "0".to_owned() };
+    let sums = [
+        sum_as(counted, "counted"),
+        sum_as("sales", "sales"),
+        sum_as("returns", "returns"),
+        sum_as(if is_tenders { "0" } else { "vat" }, "vat"),
+        sum_as(&or_zero(!is_tenders, schema.net_sales()), "net_sales"),
+        sum_as(&or_zero(is_by_seller, schema.column("sale_receipts", counted)), "sale_receipts"),
+        sum_as(&or_zero(is_by_seller, schema.column("goods_discounts", "0")), "goods_discounts"),
+        sum_as(&or_zero(is_by_seller, schema.column("goods_returns", "returns")), "goods_returns"),
+        sum_as(&or_zero(is_tenders || table == "sales_chain", schema.column("tips", "0")), "tips"),
+    ];
+    format!("{key} AS key, {name} AS name, {}", sums.join(", "))
 }
 
 /// Tells whether a grouping has no sums of its own, and is added up from those by item.
@@ -96,15 +111,11 @@ impl Grouping {
         Grouping { table, is_chained: false, ..grouping }
     }
 
-    /// The key as text, a name, and the four sums of [`SalesSums`].
-    pub(crate) fn columns(&self, names: NameColumn) -> String {
+    /// Returns the columns of a [`SalesSumsRow`].
+    pub(crate) fn columns(&self, names: NameColumn, schema: SumsSchema) -> String {
         let key =
             Vec::from_iter(self.group.split(", ").map(|column| format!("CAST({column} AS TEXT)"))).join(" || '/' || ");
-        let is_items = self.table == "sales_item";
-        let counted = if is_items { "lines" } else { "receipts" };
-        let vat = if self.by == "tender" { "0" } else { "vat" };
-        let name = if is_items { names } else { NameColumn::Empty };
-        sums_columns(&key, name, counted, vat)
+        sums_columns(self.table, &key, names, schema)
     }
 }
 
@@ -114,25 +125,35 @@ pub(crate) struct SalesSums {
     pub(crate) name: String,
     /// Receipts, or lines of items.
     pub(crate) counted: i64,
+    /// These two have tax and money held in them.
     pub(crate) sales: i64,
     pub(crate) returns: i64,
     pub(crate) vat: i64,
+    pub(crate) net_sales: i64,
+    /// Only the sums by day, store, till, hour and cashier have these three.
+    pub(crate) sale_receipts: i64,
+    pub(crate) goods_discounts: i64,
+    pub(crate) goods_returns: i64,
+    /// Only the sums by tender have them.
+    pub(crate) tips: i64,
 }
 
 impl SalesSums {
-    fn add(&mut self, other: SalesSums) {
-        self.name = Ord::max(other.name, std::mem::take(&mut self.name));
-        self.counted += other.counted;
-        self.sales += other.sales;
-        self.returns += other.returns;
-        self.vat += other.vat;
+    pub(super) fn add(&mut self, mut other: SalesSums) {
+        self.name = Ord::max(std::mem::take(&mut other.name), std::mem::take(&mut self.name));
+        self.add_times(&other, 1);
     }
 
-    fn subtract(&mut self, other: &SalesSums) {
-        self.counted -= other.counted;
-        self.sales -= other.sales;
-        self.returns -= other.returns;
-        self.vat -= other.vat;
+    fn add_times(&mut self, other: &SalesSums, times: i64) {
+        self.counted += times * other.counted;
+        self.sales += times * other.sales;
+        self.returns += times * other.returns;
+        self.vat += times * other.vat;
+        self.net_sales += times * other.net_sales;
+        self.sale_receipts += times * other.sale_receipts;
+        self.goods_discounts += times * other.goods_discounts;
+        self.goods_returns += times * other.goods_returns;
+        self.tips += times * other.tips;
     }
 }
 
@@ -207,7 +228,8 @@ async fn sources_of(database: &dyn Executor, arguments: &ReportArguments, by: &s
 /// Returns a query on the stores' sums and one on the chain's, as far as any days are read from them.
 fn sums_queries(arguments: &ReportArguments, by: &str, names: NameColumn, sources: DaySources) -> Vec<SelectStatement> {
     let grouping = Grouping::find(by, arguments);
-    let of_stores = |condition| select_sums(grouping.table, grouping.columns(names), grouping.group, condition);
+    let schema = SumsSchema::of(arguments);
+    let of_stores = |condition| select_sums(grouping.table, grouping.columns(names, schema), grouping.group, condition);
     if sources.chained.is_empty() && sources.indexed.is_empty() {
         return vec![of_stores(within(arguments))];
     }
@@ -219,7 +241,7 @@ fn sums_queries(arguments: &ReportArguments, by: &str, names: NameColumn, source
     }
     if !sources.chained.is_empty() {
         let condition = on_days(sources.chained).add(Expr::col("summed_by").eq(grouping.by));
-        selects.push(select_sums("sales_chain", sums_columns("key", names, "counted", "vat"), "key", condition));
+        selects.push(select_sums("sales_chain", sums_columns("sales_chain", "key", names, schema), "key", condition));
     }
     selects
 }
@@ -245,7 +267,7 @@ pub(crate) async fn summed_without(
     if !stores.0.is_empty() {
         let excluded = ReportArguments { allowed: stores, ..exact };
         for (key, sums) in summed_in(&snapshot, &excluded, by, NameColumn::Empty).await? {
-            all.entry(key).or_default().subtract(&sums);
+            all.entry(key).or_default().add_times(&sums, -1);
         }
     }
     snapshot.commit().await?;

@@ -23,6 +23,7 @@ struct TaxRow {
     rate_number: i64,
     receipts: i64,
     base: i64,
+    held: i64,
     exempt: i64,
     tax: i64,
 }
@@ -37,14 +38,30 @@ struct TaxSource {
     table: &'static str,
     /// This column holds the name of the tax.
     name: Option<&'static str>,
-    /// These expressions give the receipts, the base, the exempt sales and the tax.
-    sums: [&'static str; 4],
+    condition: &'static str,
+    /// These expressions give the receipts, the base, the money held in that, the exempt sales and the tax.
+    sums: [&'static str; 5],
 }
 
-const BY_NAME_AND_RATE: TaxSource =
-    TaxSource { table: "sales_tax", name: Some("name"), sums: ["receipts", "base", "exempt", "tax"] };
-const BY_RATE_ONLY: TaxSource =
-    TaxSource { table: "sales_vat", name: None, sums: ["receipts", "sales - returns - vat", "0", "vat"] };
+const POSTINGS: TaxSource = TaxSource {
+    table: "posting_sum",
+    name: Some("name"),
+    condition: "account = 'tax'",
+    sums: ["receipts", "base", "held", "exempt", "-amount"],
+};
+/// A command may read a database that is not upgraded yet. Only the last release had the first of these tables.
+const BY_NAME_AND_RATE: TaxSource = TaxSource {
+    table: "sales_tax",
+    name: Some("name"),
+    condition: "TRUE",
+    sums: ["receipts", "base", "0", "exempt", "tax"],
+};
+const BY_RATE_ONLY: TaxSource = TaxSource {
+    table: "sales_vat",
+    name: None,
+    condition: "TRUE",
+    sums: ["receipts", "sales - returns - vat", "0", "0", "vat"],
+};
 
 pub struct TaxesReport;
 
@@ -60,7 +77,13 @@ impl Report<DatabaseConnection> for TaxesReport {
 
 async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
     let by = Some(TaxesReport.spec().grouping(arguments)).filter(|by| *by != "tax");
-    let mut found = read(database, arguments, by).await?;
+    let mut found = read(database, arguments, by, POSTINGS).await;
+    for earlier in [BY_NAME_AND_RATE, BY_RATE_ONLY] {
+        if arguments.is_before_upgrade && matches!(found, Err(ReportError::Database(_))) {
+            found = read(database, arguments, by, earlier).await;
+        }
+    }
+    let mut found = found?;
     found.sort_by_key(|row| (row.key.clone(), row.rate() == VatRate::None, row.tax_name.clone(), row.rate()));
 
     let mut rows = ReportBuilder::new(&found);
@@ -75,24 +98,26 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
     let percent = |rate: VatRate| if rate == VatRate::None { String::new() } else { rate.to_string() };
     let rows = rows.text("tax_rate", |row| percent(row.rate())).count("tax_receipts", |row| row.receipts);
     let rows = rows.money("tax_base", |row| row.base).money("exempt_sales", |row| row.exempt);
-    Ok(rows.money("tax_amount", |row| row.tax).summed().table())
+    let rows = rows.money("tax_amount", |row| row.tax).summed();
+    Ok(rows.money("turnover", |row| row.base - row.held).in_place_of(&["tax_base"]).table())
 }
 
 async fn read(
     database: &DatabaseConnection,
     arguments: &ReportArguments,
     by: Option<&str>,
+    source: TaxSource,
 ) -> Result<Vec<TaxRow>, ReportError> {
     let column = by.map(|by| if by == "day" { "business_day" } else { "store" });
-    let TaxSource { table, name, sums } = if arguments.is_before_upgrade { BY_RATE_ONLY } else { BY_NAME_AND_RATE };
+    let TaxSource { table, name, condition, sums } = source;
 
     let text = |column: Option<&str>| Expr::cust(format!("CAST({} AS TEXT)", column.unwrap_or("''")));
     let mut select = Query::select();
     select.expr_as(text(column), "key").expr_as(text(name), "tax_name").expr_as(Expr::cust("rate"), "rate_number");
-    for (sum, field) in sums.into_iter().zip(["receipts", "base", "exempt", "tax"]) {
+    for (sum, field) in sums.into_iter().zip(["receipts", "base", "held", "exempt", "tax"]) {
         select.expr_as(Expr::cust(format!("CAST(SUM({sum}) AS BIGINT)")), field);
     }
-    select.from(table).cond_where(within(arguments));
+    select.from(table).cond_where(within(arguments).add(Expr::cust(condition)));
     select.add_group_by(column.into_iter().chain(name).chain(["rate"]).map(Expr::cust));
     select.limit(DOCUMENTS_MAX as u64 + 1);
     not_too_many(select.fetch_rows(database).await?, DOCUMENTS_MAX)

@@ -67,6 +67,7 @@ pub(super) fn closing(store: &str, till: u32, shift: u32, when: &str, sales: &[R
                 .collect(),
             tips: Vec::new(),
             unsold: Default::default(),
+            sold: None,
         },
         pieces: Vec::new(),
         not_counted: false,

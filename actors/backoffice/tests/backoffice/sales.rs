@@ -146,7 +146,7 @@ async fn each_store_shows_the_day_that_runs_there() {
         let reader = &shop.database.reader;
         let tills = tills::states(reader).await.unwrap();
         today.refresh(reader, &runtime::clock::Clock::by_hand(at(now)), &tills).await.unwrap();
-        let shown = |(store, now): (&str, &StoreDay)| format!("{store} {} {}", now.day, now.sold().net());
+        let shown = |(store, now): (&str, &StoreDay)| format!("{store} {} {}", now.day, now.sold().amount);
         today.stores().map(shown).collect::<Vec<_>>()
     };
     // The head office is in Vladivostok: 18:40 in Moscow. The eastern shift goes on after midnight.

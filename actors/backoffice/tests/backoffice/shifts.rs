@@ -62,6 +62,7 @@ async fn shifts_cash_and_cancelled_receipts() {
             exempt: Default::default(),
             tips: Vec::new(),
             unsold: Default::default(),
+            sold: None,
         },
         pieces: Vec::new(),
         not_counted: false,

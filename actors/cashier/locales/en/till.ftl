@@ -878,3 +878,7 @@ light-clock = clock
 light-clock-in-doubt = wrong?
 date-day-first = DD.MM.YYYY
 date-month-first = MM.DD.YYYY
+report-less-held = Less money held
+report-less-tax = Less tax
+report-less-rounding = Less rounding
+report-net-sales = Net sales

@@ -885,3 +885,7 @@ light-clock = часы
 light-clock-in-doubt = верны?
 date-day-first = ДД.ММ.ГГГГ
 date-month-first = ММ.ДД.ГГГГ
+report-less-held = Минус предоплата и залог
+report-less-tax = Минус налог
+report-less-rounding = Минус округление
+report-net-sales = Чистые продажи

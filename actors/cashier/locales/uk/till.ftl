@@ -887,3 +887,7 @@ light-clock = годинник
 light-clock-in-doubt = точний?
 date-day-first = ДД.ММ.РРРР
 date-month-first = ММ.ДД.РРРР
+report-less-held = Мінус передплата й застава
+report-less-tax = Мінус податок
+report-less-rounding = Мінус округлення
+report-net-sales = Чисті продажі

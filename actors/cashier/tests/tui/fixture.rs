@@ -181,6 +181,7 @@ pub(crate) fn totals() -> ShiftTotals {
         exempt: Default::default(),
         tips: Vec::new(),
         unsold: Default::default(),
+        sold: None,
     }
 }
 

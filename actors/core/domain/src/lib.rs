@@ -11,6 +11,7 @@
 pub mod ability;
 pub mod allocation;
 pub mod barcode;
+pub mod books;
 pub mod business_day;
 pub mod claims;
 pub mod country;

@@ -51,6 +51,8 @@ pub struct SoldLine {
     pub mark: Option<String>,
     pub fiscal: FiscalTraits,
     pub dish: Option<DishFacts>,
+    /// It is a deposit on packaging.
+    pub is_deposit: bool,
     pub returned: Quantity,
 }
 
@@ -90,7 +92,7 @@ impl SoldLine {
                 mark: self.returned_mark(),
                 fiscal: self.fiscal.reopened(),
                 unit: self.unit,
-                facts: LineFacts { dish: self.dish, ..LineFacts::default() },
+                facts: LineFacts { dish: self.dish, is_deposit: self.is_deposit, ..LineFacts::default() },
                 ..LineTraits::default()
             },
         })
@@ -273,6 +275,7 @@ mod tests {
             returned: Quantity::ZERO,
             fiscal: Default::default(),
             dish: None,
+            is_deposit: false,
         }
     }
 

@@ -11,6 +11,7 @@ use std::collections::BTreeMap;
 use chrono::{DateTime, FixedOffset, NaiveDate, TimeDelta};
 use serde::{Deserialize, Serialize};
 
+use crate::books::SalesFigures;
 use crate::business_day::DayRule;
 use crate::ids::OperatorNumber;
 use crate::limits::AMOUNT_MAX;
@@ -89,6 +90,7 @@ pub struct ShiftContribution {
     pub tax: TaxSummary,
     pub tips: Vec<(TenderKind, Money)>,
     pub unsold: UnsoldTakings,
+    pub sold: SalesFigures,
 }
 
 /// This part of the takings has bought no goods yet, or has paid for earlier ones.
@@ -149,6 +151,9 @@ pub struct Shift {
     pub tips: BTreeMap<TenderKind, Money>,
     #[serde(default, skip_serializing_if = "UnsoldTakings::is_zero")]
     pub unsold: UnsoldTakings,
+    /// A shift that an earlier release has opened has none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sold: Option<SalesFigures>,
 }
 
 impl Shift {
@@ -185,6 +190,7 @@ impl Shift {
             exempt: BothWays::default(),
             tips: BTreeMap::new(),
             unsold: UnsoldTakings::default(),
+            sold: Some(SalesFigures::default()),
         })
     }
 
@@ -253,6 +259,7 @@ impl Shift {
         };
         self.add(&ShiftContribution {
             unsold,
+            sold: receipt.sales_figures(),
             kind: opening.kind,
             total: receipt.total(),
             without_receipt: opening.kind == ReceiptKind::Return && !names_origin,
@@ -299,6 +306,9 @@ impl Shift {
         }
         self.unsold.deposits += receipt.unsold.deposits;
         self.unsold.debts += receipt.unsold.debts;
+        if let Some(sold) = &mut self.sold {
+            *sold += receipt.sold;
+        }
         self.add_taxes(kind, &receipt.tax);
         if receipt.tax.taxes.iter().any(|sum| !sum.exempt.is_zero()) {
             let without_tax = receipt.turnover.iter().filter(|(rate, _)| *rate == VatRate::None);

@@ -5,9 +5,11 @@ use std::collections::BTreeMap;
 use chrono::NaiveDate;
 use db::bulk::{self, UpsertSpec};
 use db::writes::Writes;
+use domain::money::Money;
+use domain::receipt::ReceiptKind;
 use messages::codec::decode_each;
 use messages::codec::stored::compress;
-use messages::v1::receipt::{Receipt, ReceiptLine};
+use messages::v1::receipt::{DepositItems, Receipt, ReceiptLine};
 use sea_orm::{DbErr, Value};
 use serde::{Deserialize, Serialize};
 use trade::receipts::StoredReceiptKind;
@@ -29,6 +31,9 @@ pub(crate) struct DigestLine<'a> {
     /// It is `None` for a line that counts in no sum.
     pub(crate) amount: Option<i64>,
     pub(crate) vat: i64,
+    /// This much of the amount is no sale although it is no tax. The digests of earlier releases do not say.
+    #[serde(default)]
+    pub(crate) unsold: i64,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -42,13 +47,19 @@ pub(crate) struct ReceiptDigest<'a> {
 }
 
 impl<'a> ReceiptDigest<'a> {
-    fn of(receipt: &'a Receipt, kind: StoredReceiptKind) -> ReceiptDigest<'a> {
+    fn of(receipt: &'a Receipt, kind: StoredReceiptKind, deposit_items: &DepositItems) -> ReceiptDigest<'a> {
         let is_revenue = kind.is_closed() && !receipt.moves_only_money();
-        let digest_line = |line: &'a ReceiptLine| DigestLine {
-            code: &line.code.0,
-            name: &line.name,
-            amount: (is_revenue && !line.voided).then_some(line.amount.minor()),
-            vat: line.vat.minor(),
+        let mut booked = receipt.booked(deposit_items).lines.into_iter();
+        let digest_line = |line: &'a ReceiptLine| {
+            let booked = if line.voided { None } else { booked.next() };
+            let sold = booked.map_or(Money::ZERO, |booked| booked.net_sales(ReceiptKind::Sale));
+            DigestLine {
+                code: &line.code.0,
+                name: &line.name,
+                amount: (is_revenue && !line.voided).then_some(line.amount.minor()),
+                vat: line.vat.minor(),
+                unsold: (line.amount - line.vat - sold).minor(),
+            }
         };
         ReceiptDigest {
             pointer: ReceiptPointer { at_ms: receipt.at.timestamp_millis(), uid: receipt.uid.0 },
@@ -75,8 +86,8 @@ pub(crate) struct DigestRun {
 }
 
 impl DigestRun {
-    pub(crate) fn add(&mut self, receipt: &Receipt, kind: StoredReceiptKind) {
-        append(&mut self.plain, &ReceiptDigest::of(receipt, kind));
+    pub(crate) fn add(&mut self, receipt: &Receipt, kind: StoredReceiptKind, deposit_items: &DepositItems) {
+        append(&mut self.plain, &ReceiptDigest::of(receipt, kind, deposit_items));
         self.size.receipts += 1;
         self.size.closed += i64::from(kind.is_closed());
         self.size.bytes = self.plain.len() as i64;
@@ -94,10 +105,10 @@ pub struct DigestBatch {
 }
 
 impl DigestBatch {
-    pub fn add(&mut self, receipt: &Receipt, kind: StoredReceiptKind) {
+    pub fn add(&mut self, receipt: &Receipt, kind: StoredReceiptKind, deposit_items: &DepositItems) {
         let runs = self.days.entry(receipt.business_day).or_default();
         let mut run = runs.pop_if(|run| run.plain.len() < ROW_BYTES_ENOUGH).unwrap_or_default();
-        run.add(receipt, kind);
+        run.add(receipt, kind, deposit_items);
         runs.push(run);
     }
 

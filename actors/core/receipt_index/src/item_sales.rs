@@ -17,6 +17,15 @@ pub struct TalliedSums {
     pub sales: i64,
     pub returns: i64,
     pub vat: i64,
+    /// It is money held and rounding. The segments of earlier releases do not say.
+    #[serde(default)]
+    unsold: i64,
+}
+
+impl TalliedSums {
+    pub fn net_sales(&self) -> i64 {
+        self.sales - self.returns - self.vat - self.unsold
+    }
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -44,15 +53,16 @@ impl ItemTally {
         item.sums.sales += sums.sales;
         item.sums.returns += sums.returns;
         item.sums.vat += sums.vat;
+        item.sums.unsold += sums.unsold;
     }
 
     pub(crate) fn add_receipt(&mut self, digest: &ReceiptDigest<'_>) {
         for line in &digest.lines {
             let Some(amount) = line.amount else { continue };
             let sums = if digest.is_return {
-                TalliedSums { lines: 1, sales: 0, returns: amount, vat: -line.vat }
+                TalliedSums { lines: 1, sales: 0, returns: amount, vat: -line.vat, unsold: -line.unsold }
             } else {
-                TalliedSums { lines: 1, sales: amount, returns: 0, vat: line.vat }
+                TalliedSums { lines: 1, sales: amount, returns: 0, vat: line.vat, unsold: line.unsold }
             };
             self.add(line.code, Some(line.name), sums);
         }

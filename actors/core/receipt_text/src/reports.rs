@@ -117,10 +117,11 @@ impl<'a> SlipBuilder<'a> {
             let net = self.l10n.figure(tender.sales - tender.returns);
             self.sheet.columns(self.l10n.tender(tender.tender), 2, &net, Style::default());
         }
-        if !totals.unsold.is_zero() {
-            self.sum("report-deposits", -totals.unsold.deposits);
-            self.sum("report-debts", -totals.unsold.debts);
-            self.total("report-sold", totals.sales - totals.returns - totals.unsold.total());
+        if let Some((sales, deductions)) = totals.way_to_sales().split_last() {
+            for row in deductions {
+                self.sum(row.key, row.amount);
+            }
+            self.total(sales.key, sales.amount);
         }
         if !totals.tips.is_empty() {
             self.row(
@@ -147,7 +148,8 @@ impl<'a> SlipBuilder<'a> {
         }
         for untaxed in totals.vat.iter().filter(|total| total.rate == VatRate::None) {
             let exempt = totals.exempt.sales - totals.exempt.returns;
-            self.sum("report-not-taxed", untaxed.sales - untaxed.returns - exempt);
+            let with_money_held = untaxed.sales - untaxed.returns - exempt;
+            self.sum("report-not-taxed", totals.sold.map_or(with_money_held, |sold| sold.untaxed));
         }
         self.sheet.lines.len() > rows_before
     }

@@ -7,6 +7,7 @@ use db::filter::SqlFilter;
 use db::{Executor, QueryExt};
 use domain::ids::StoreId;
 use domain::money::Money;
+use messages::v1::receipt::DepositItems;
 use migrations::trade::sales_customer;
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter};
 
@@ -62,6 +63,12 @@ pub async fn spending(db: &dyn Executor, number: &str, since: NaiveDate) -> Resu
         Ok(CustomerSpending { visit, receipts: row.receipts, net: Money::from_minor(row.sales - row.returns) })
     };
     rows.into_iter().map(spending).collect()
+}
+
+/// Returns what [`Receipt::booked`](messages::v1::receipt::Receipt::booked) needs. The set only grows.
+pub async fn deposit_items(db: &dyn Executor) -> Result<DepositItems, DbErr> {
+    let codes: Vec<String> = db::sql("SELECT code FROM deposit_item", []).fetch_column(db).await?;
+    Ok(DepositItems(codes.into_iter().collect()))
 }
 
 /// Deletes the sums of a card or phone. Its receipts stay.

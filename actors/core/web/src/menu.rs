@@ -27,6 +27,7 @@ pub struct MenuLine {
 pub enum MenuGroup {
     Home,
     Sales,
+    Money,
     Restaurant,
     Tickets,
     Items,
@@ -42,9 +43,10 @@ pub enum MenuGroup {
 
 impl MenuGroup {
     /// The top of the sidebar, in order.
-    pub(crate) const DAILY: [MenuGroup; 10] = [
+    pub(crate) const DAILY: [MenuGroup; 11] = [
         MenuGroup::Home,
         MenuGroup::Sales,
+        MenuGroup::Money,
         MenuGroup::Restaurant,
         MenuGroup::Tickets,
         MenuGroup::Items,
@@ -66,6 +68,7 @@ impl MenuGroup {
         match self {
             MenuGroup::Home => "home",
             MenuGroup::Sales => "receipt",
+            MenuGroup::Money => "bank",
             MenuGroup::Restaurant => "dish",
             MenuGroup::Tickets => "ticket",
             MenuGroup::Items => "tag",

@@ -49,6 +49,8 @@ pub struct ReportColumn {
     pub summed: bool,
     /// The total of a percentage comes from the totals of two other columns.
     pub share: Option<ColumnShare>,
+    /// Pages show it instead of these columns, which keep their released meaning for programs.
+    pub replaces: &'static [&'static str],
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -59,19 +61,19 @@ pub struct ColumnShare {
 
 impl ReportColumn {
     pub fn text(name: &'static str) -> ReportColumn {
-        ReportColumn { name, kind: ColumnKind::Text, summed: false, share: None }
+        ReportColumn { name, kind: ColumnKind::Text, summed: false, share: None, replaces: &[] }
     }
 
     pub fn count(name: &'static str) -> ReportColumn {
-        ReportColumn { name, kind: ColumnKind::Count, summed: false, share: None }
+        ReportColumn { name, kind: ColumnKind::Count, summed: false, share: None, replaces: &[] }
     }
 
     pub fn quantity(name: &'static str) -> ReportColumn {
-        ReportColumn { name, kind: ColumnKind::Quantity, summed: false, share: None }
+        ReportColumn { name, kind: ColumnKind::Quantity, summed: false, share: None, replaces: &[] }
     }
 
     pub fn money(name: &'static str) -> ReportColumn {
-        ReportColumn { name, kind: ColumnKind::Money, summed: false, share: None }
+        ReportColumn { name, kind: ColumnKind::Money, summed: false, share: None, replaces: &[] }
     }
 
     /// Writes one of its cells for a page. Tables hold dates as files have them.
@@ -82,9 +84,10 @@ impl ReportColumn {
         }
     }
 
-    /// The text "column-NAME", or the name as people write it.
+    /// Returns the text "column-NAME", or else that of the column which it replaces, or else the name as people write it.
     pub fn title(&self, l10n: &Localizer) -> String {
-        l10n.find(&format!("column-{}", self.name.replace('_', "-"))).unwrap_or_else(|| humanise(self.name))
+        let text = |name: &str| l10n.find(&format!("column-{}", name.replace('_', "-")));
+        text(self.name).or_else(|| text(self.replaces.first()?)).unwrap_or_else(|| humanise(self.name))
     }
 }
 
@@ -161,6 +164,28 @@ impl ReportTable {
             }
         }
         self
+    }
+
+    /// Returns it as a page shows it: see [`ReportColumn::replaces`].
+    #[must_use]
+    pub fn for_people(self) -> ReportTable {
+        let is_replaced = |name| self.columns.iter().any(|column| column.replaces.contains(name));
+        let mut shown =
+            Vec::from_iter((0..self.columns.len()).filter(|index| !is_replaced(&self.columns[*index].name)));
+        if shown.len() == self.columns.len() {
+            return self;
+        }
+        shown.sort_by_key(|index| {
+            self.columns[*index].replaces.first().and_then(|name| self.column(name)).unwrap_or(*index)
+        });
+
+        let pick = |mut row: Vec<ReportCell>| {
+            shown.iter().map(|index| std::mem::replace(&mut row[*index], ReportCell::Count(0))).collect()
+        };
+        ReportTable {
+            columns: shown.iter().map(|index| self.columns[*index]).collect(),
+            rows: self.rows.into_iter().map(pick).collect(),
+        }
     }
 
     pub fn column(&self, name: &str) -> Option<usize> {

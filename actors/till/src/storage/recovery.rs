@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use db::writes::Writes;
 use devices::fiscal::{FiscalDevice, FiscalDocument, FiscalDocumentKind, FiscalError};
+use domain::books::{self, SalesFigures};
 use domain::ids::{OperatorNumber, ReceiptId};
 use domain::money::Money;
 use domain::receipt::fiscal::Buyer;
@@ -198,6 +199,7 @@ fn shift_contribution(receipt: &v1::Receipt) -> ShiftContribution {
         vat: live().map(|line| (line.vat_rate, line.vat)).collect(),
         tax: receipt.tax_summary(),
         unsold: receipt.unsold_takings(),
+        sold: SalesFigures::of(&books::postings(&receipt.booked(&v1::DepositItems::default()))),
         tips: tips.filter(|(_, tip)| tip.is_positive()).collect(),
     }
 }

@@ -51,6 +51,7 @@ fn sold_line(found: &v1::FoundReceipt, line: &v1::ReceiptLine) -> SoldLine {
         mark: line.mark.clone(),
         fiscal: line.fiscal.clone(),
         dish: line.facts.dish,
+        is_deposit: line.is_packaging_deposit(),
         returned: returned(found, line.line),
     }
 }
@@ -87,6 +88,7 @@ pub(crate) fn totals(shift: &Shift, head: JournalHead) -> ShiftTotals {
         taxes: shift.taxes.clone(),
         exempt: shift.exempt,
         unsold: shift.unsold,
+        sold: shift.sold,
         tips: shift.tips.iter().map(|(kind, tips)| (*kind, *tips)).collect(),
         vat: shift
             .rates

@@ -10,7 +10,7 @@ use web::rights::{StoreScope, ViewSales};
 use web::texts::Localizer;
 
 use super::HomePage;
-use crate::days::TillDaySales;
+use crate::net_sales::NetSales;
 use crate::reports::compare::distance;
 use crate::reports::sums::{NameColumn, summed};
 
@@ -72,7 +72,7 @@ impl HomePeriod {
 }
 
 /// The key is an hour of two digits, a date or the code of a store.
-pub(super) type SalesByKey = BTreeMap<String, TillDaySales>;
+pub(super) type SalesByKey = BTreeMap<String, NetSales>;
 
 #[derive(Default)]
 pub(super) struct ComparedSales {
@@ -126,7 +126,7 @@ async fn store_sales(
     let now = sales_by(page, period, "store").await?;
     if now.len() > STORES_COMPARED_MAX {
         let mut best = Vec::from_iter(&now);
-        best.sort_by_key(|(_, sold)| Reverse(sold.net()));
+        best.sort_by_key(|(_, sold)| Reverse(sold.amount));
         earlier.allowed =
             StoreScope(best.iter().filter_map(|(code, _)| code.parse().ok()).take(STORES_COMPARED_MAX).collect());
     }
@@ -136,6 +136,8 @@ async fn store_sales(
 async fn sales_by(page: &HomePage, arguments: &ReportArguments, by: &str) -> Result<SalesByKey, ReportError> {
     let sums = summed(&page.reader, arguments, by, NameColumn::Empty).await?.into_iter();
     Ok(sums
-        .map(|(key, sums)| (key, TillDaySales { receipts: sums.counted, sales: sums.sales, returns: sums.returns }))
+        .map(|(key, sums)| {
+            (key, NetSales { receipts: sums.counted, sale_receipts: sums.sale_receipts, amount: sums.net_sales })
+        })
         .collect())
 }

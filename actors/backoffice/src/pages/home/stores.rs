@@ -11,13 +11,13 @@ use web::texts::Localizer;
 
 use super::HomePage;
 use super::period::{HomePeriod, PeriodSums};
-use crate::days::TillDaySales;
+use crate::net_sales::NetSales;
 use crate::now::view::{ChainView, ContactStatus, StoreView};
 use crate::pages::{day, query, sales, stores};
 
 pub(super) fn panel(page: &HomePage, chain: &ChainView<'_>, sums: &PeriodSums) -> Panel {
     let mut best: Vec<_> = chain.stores.iter().collect();
-    best.sort_by_cached_key(|store| Reverse(sold_by(store, sums).net()));
+    best.sort_by_cached_key(|store| Reverse(sold_by(store, sums).amount));
     let link = page.link("home-tills", "/business/stores".to_owned());
     Panel {
         title: page.tr("menu-group-stores"),
@@ -29,7 +29,7 @@ pub(super) fn panel(page: &HomePage, chain: &ChainView<'_>, sums: &PeriodSums) -
     }
 }
 
-fn sold_by(store: &StoreView<'_>, sums: &PeriodSums) -> TillDaySales {
+fn sold_by(store: &StoreView<'_>, sums: &PeriodSums) -> NetSales {
     match sums.period {
         HomePeriod::Today => store.now.sold(),
         _ => sums.by_store.now.get(&store.now.code).copied().unwrap_or_default(),
@@ -55,9 +55,9 @@ fn row(page: &HomePage, store: &StoreView<'_>, sums: &PeriodSums, now_ms: i64) -
         return row;
     }
     PanelRow {
-        note: l10n.tr_with("home-receipts", [("count", l10n.count(sold.receipts).into())]),
-        value: page.amount(Money::from_minor(sold.net())),
-        trend: sums.by_store.before.get(code).and_then(|before| Trend::between(l10n, before.net(), sold.net())),
+        note: l10n.tr_with("home-receipts", [("count", l10n.count(sold.sale_receipts).into())]),
+        value: page.amount(Money::from_minor(sold.amount)),
+        trend: sums.by_store.before.get(code).and_then(|before| Trend::between(l10n, before.amount, sold.amount)),
         ..row
     }
 }

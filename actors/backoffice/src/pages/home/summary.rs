@@ -14,7 +14,7 @@ use web::texts::{Localizer, NOTHING};
 
 use super::HomePage;
 use super::period::{ComparedSales, HomePeriod, PeriodSums, SalesByKey};
-use crate::days::TillDaySales;
+use crate::net_sales::NetSales;
 use crate::now::view::{ChainView, ContactStatus};
 use crate::pages::query::link;
 use crate::reports::compare::average;
@@ -27,10 +27,10 @@ const DAY_HOURS: u32 = 24;
 pub(super) struct SalesSummary {
     pub(super) subtitle: String,
     /// It is `None` if nothing has arrived and a store may be selling unseen.
-    total: Option<TillDaySales>,
+    total: Option<NetSales>,
     /// These two cover the same part of both periods.
-    compared_now: TillDaySales,
-    compared_before: TillDaySales,
+    compared_now: NetSales,
+    compared_before: NetSales,
     points: Vec<ChartPoint>,
 }
 
@@ -76,7 +76,7 @@ impl SalesSummary {
         let l10n = &page.l10n;
         let mut now = SalesByKey::new();
         for hour in 0..DAY_HOURS {
-            let sold: TillDaySales =
+            let sold: NetSales =
                 chain.stores.iter().filter_map(|store| store.now.by_hour.get(&hour.into())).copied().sum();
             now.extend((sold.receipts > 0).then(|| (hour_key(hour), sold)));
         }
@@ -114,14 +114,14 @@ impl SalesSummary {
             total,
             compared_now: finished(&now),
             // A store that is cut off would look like a fall in sales.
-            compared_before: if is_reporting { finished(before) } else { TillDaySales::default() },
+            compared_before: if is_reporting { finished(before) } else { NetSales::default() },
             points: hour_points(&now, before, hour),
         }
     }
 
     pub(super) fn figures(&self, page: &HomePage) -> Vec<KeyFigure> {
         let l10n = &page.l10n;
-        let figure = |name: String, measure: fn(TillDaySales) -> Option<i64>, write: &dyn Fn(i64) -> String| {
+        let figure = |name: String, measure: fn(NetSales) -> Option<i64>, write: &dyn Fn(i64) -> String| {
             let Some(total) = self.total else { return KeyFigure::new(name, l10n.tr("state-unknown")) };
             let compared = measure(self.compared_before).zip(measure(self.compared_now));
             let trend = compared.and_then(|(before, now)| Trend::between(l10n, before, now));
@@ -129,9 +129,9 @@ impl SalesSummary {
         };
         let amount = |minor| page.amount(Money::from_minor(minor));
         vec![
-            figure(l10n.tr("home-sales"), |sold| Some(sold.net()), &amount),
-            figure(l10n.tr("column-receipts"), |sold| Some(sold.receipts), &|count| l10n.count(count)),
-            figure(l10n.tr("column-basket"), |sold| average(sold.net(), sold.receipts), &amount),
+            figure(l10n.tr("home-sales"), |sold| Some(sold.amount), &amount),
+            figure(l10n.tr("column-sale-receipts"), |sold| Some(sold.sale_receipts), &|count| l10n.count(count)),
+            figure(l10n.tr("column-basket"), |sold| average(sold.amount, sold.sale_receipts), &amount),
         ]
     }
 
@@ -169,7 +169,7 @@ fn hour_label(hour: u32) -> String {
 }
 
 fn net_at(sales: &SalesByKey, key: &str) -> Money {
-    Money::from_minor(sales.get(key).map_or(0, |sold| sold.net()))
+    Money::from_minor(sales.get(key).map_or(0, |sold| sold.amount))
 }
 
 /// Gives the hours after midnight the keys from 24 on.

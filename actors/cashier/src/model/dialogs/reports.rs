@@ -234,13 +234,7 @@ fn totals_rows(totals: &ShiftTotals, texts: &ScreenTexts) -> Vec<DialogRow> {
         DialogRow::Blank,
     ];
     rows.extend(totals.tenders.iter().map(|total| sum(texts, &tender_key(total.tender), total.sales - total.returns)));
-    if !totals.unsold.is_zero() {
-        rows.extend([
-            sum(texts, "report-less-deposits", -totals.unsold.deposits),
-            sum(texts, "report-less-debts", -totals.unsold.debts),
-            sum(texts, "report-sold", totals.sales - totals.returns - totals.unsold.total()),
-        ]);
-    }
+    rows.extend(totals.way_to_sales().into_iter().map(|row| sum(texts, row.key, row.amount)));
     if !totals.tips.is_empty() {
         rows.push(sum(texts, "report-tips", totals.tips.iter().map(|(_, tips)| *tips).sum()));
     }

@@ -108,8 +108,8 @@ pub struct LineFacts {
     /// Seconds from the opening of the receipt; known only where a promotion asks.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub entered_s: Option<i32>,
-    /// It is the deposit of another line, and counts towards no sum or quantity. Only baskets say so: a receipt's line
-    /// names its goods instead.
+    /// It is a deposit on packaging, and counts towards no sum or quantity. A receipt's line says so only if it names no
+    /// goods whose deposit it is, as on a return.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_deposit: bool,
 }

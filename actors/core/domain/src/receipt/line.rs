@@ -6,6 +6,7 @@ use super::account::AccountLoad;
 use super::fiscal::{FiscalTraits, SalePermit};
 use super::off::{Deduction, OffBy};
 use super::{CheckPrice, ReceiptEvent};
+use crate::books::Account;
 use crate::claims::ClaimKind;
 use crate::customer_order::CollectedLine;
 use crate::hours::Hours;
@@ -152,6 +153,15 @@ impl LineTraits {
     /// Tells whether the line sells no goods, but puts money on a card, an account or an order.
     pub fn is_money(&self) -> bool {
         self.load.is_some() || self.is_advance
+    }
+
+    /// Returns the account that gets the line's money, unless the line sells something.
+    pub fn held_in(&self) -> Option<Account> {
+        match &self.load {
+            Some(load) => Some(Account::of_wallet(load.wallet)),
+            None if self.is_advance => Some(Account::Deposits),
+            None => (self.deposit_of.is_some() || self.buy_back || self.facts.is_deposit).then_some(Account::Bottles),
+        }
     }
 
     pub fn pays_debt(&self) -> bool {

@@ -9,6 +9,7 @@ use rust_decimal::Decimal;
 use serde::{Deserialize, Serialize};
 
 use super::{Line, LinePrice, LineSource, LineTraits, OpenReceipt, PriceVat, ReceiptEvent, ReceiptState, VatRounding};
+use crate::books::{self, BookedLine, BookedReceipt, SalesFigures};
 use crate::ids::ItemCode;
 use crate::money::Money;
 use crate::quantity::Quantity;
@@ -135,6 +136,14 @@ impl OpenReceipt {
     /// VAT by rate, ascending. A line with several taxes stands under the sum of their rates.
     pub fn vat(&self) -> Vec<(VatRate, Money)> {
         by_rate(self.live_lines().map(|line| (line.vat_rate, line.vat)))
+    }
+
+    /// Returns what the closed receipt adds to its shift's sales.
+    pub fn sales_figures(&self) -> SalesFigures {
+        let lines = self.live_lines().map(|line| BookedLine::new(line.taxed(), line.traits.held_in())).collect();
+        let booked =
+            BookedReceipt { kind: self.opening.kind, prices: self.opening.price_vat, lines, payments: Vec::new() };
+        SalesFigures::of(&books::postings(&booked))
     }
 
     /// Turnover by rate, ascending.

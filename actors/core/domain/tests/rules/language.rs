@@ -67,6 +67,7 @@ pub(crate) fn sold(sale: &OpenReceipt) -> Vec<SoldLine> {
         returned: Quantity::ZERO,
         fiscal: Default::default(),
         dish: None,
+        is_deposit: false,
     };
     sale.live_lines().map(sold).collect()
 }

@@ -44,6 +44,7 @@ fn refund(sold: &OriginalLine, now: Quantity) -> Money {
         returned: sold.returned,
         fiscal: Default::default(),
         dish: None,
+        is_deposit: false,
     };
     if now.is_zero() { Money::ZERO } else { line.part(now).expect("a part").amount.expect("money") }
 }

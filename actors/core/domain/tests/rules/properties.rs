@@ -157,7 +157,7 @@ proptest! {
             taxes: Vec::new(),
             prices: domain::receipt::PriceVat::Included,
             mark: None,
-            returned: Quantity::ZERO, fiscal: Default::default(), dish: None };
+            returned: Quantity::ZERO, fiscal: Default::default(), dish: None, is_deposit: false };
         let mut back = Money::ZERO;
         let mut vat = Money::ZERO;
         let mut parts_off = BTreeMap::new();

@@ -1,6 +1,7 @@
 //! Documents: what happened at a till, numbered, applied once and in order by the store and the head office.
 
 use chrono::{DateTime, FixedOffset, NaiveDate};
+use domain::books::SalesFigures;
 use domain::ids::{OperatorNumber, ReceiptId, StoreId, TillId};
 use domain::money::Money;
 use domain::shift::{BothWays, TaxTotal, TaxedTurnover, UnsoldTakings};
@@ -311,9 +312,42 @@ pub struct ShiftTotals {
     /// It is part of `sales` and `returns`, as it is of a fiscal device's sums.
     #[serde(default, skip_serializing_if = "UnsoldTakings::is_zero")]
     pub unsold: UnsoldTakings,
+    /// A shift that an earlier release has opened has none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sold: Option<SalesFigures>,
+}
+
+/// A row of an X or Z report. `key` names its text, on paper and on the screen.
+#[derive(Clone, Copy, Debug)]
+pub struct ShiftReportRow {
+    pub key: &'static str,
+    pub amount: Money,
 }
 
 impl ShiftTotals {
+    /// Returns the rows that lead from the takings to the sales, which are the last row. It may be empty.
+    pub fn way_to_sales(&self) -> Vec<ShiftReportRow> {
+        let row = |key, amount| ShiftReportRow { key, amount };
+        let for_goods = self.sales - self.returns - self.unsold.total();
+        let mut rows =
+            vec![row("report-less-deposits", -self.unsold.deposits), row("report-less-debts", -self.unsold.debts)];
+        if let Some(SalesFigures { net_sales, tax, rounding, .. }) = self.sold {
+            let held = for_goods - net_sales - tax - rounding;
+            rows.extend([
+                row("report-less-held", -held),
+                row("report-less-tax", -tax),
+                row("report-less-rounding", -rounding),
+            ]);
+        }
+        rows.retain(|row| !row.amount.is_zero());
+        match self.sold {
+            Some(sold) => rows.push(row("report-net-sales", sold.net_sales)),
+            None if rows.is_empty() => {}
+            None => rows.push(row("report-sold", for_goods)),
+        }
+        rows
+    }
+
     /// Each tax with its name, rate, base and amount. Goods without tax are not listed.
     pub fn each_tax(&self) -> Vec<TaxTotal> {
         if !self.taxes.is_empty() {

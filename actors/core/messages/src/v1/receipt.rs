@@ -1,5 +1,6 @@
 //! A closed receipt as it travels from the till to the head office, and as results and exports show it.
 
+mod booking;
 pub mod ending;
 
 use std::borrow::Cow;
@@ -23,6 +24,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
+pub use self::booking::DepositItems;
 use super::accounts::AccountOperation;
 use super::orders::ReceiptOrder;
 

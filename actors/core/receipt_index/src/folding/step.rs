@@ -8,6 +8,7 @@ use chrono::NaiveDate;
 use db::bulk::{self, UpsertSpec};
 use db::database::{Database, snapshot};
 use db::{Executor, QueryExt};
+use messages::v1::receipt::DepositItems;
 use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{DatabaseTransaction, DbErr, ExprTrait, FromQueryResult, Value};
 use trade::receipts::StoredReceipt;
@@ -67,6 +68,7 @@ struct FoldInput {
     /// Digests from before this moment are dropped.
     kept_from_ms: i64,
     receipts: Vec<StoredReceipt>,
+    deposit_items: DepositItems,
     merged: Vec<Vec<StoredPart>>,
     change: FoldChange,
 }
@@ -85,6 +87,7 @@ impl FoldInput {
             let span = unread.newest(snapshot, read_limit).await?;
             let first_ms = span.first_ms.filter(|_| span.receipts.unsigned_abs() == read_limit);
             input.receipts = unread.since(snapshot, first_ms.unwrap_or(i64::MIN)).await?;
+            input.deposit_items = trade::sales::deposit_items(snapshot).await?;
             input.change.state.unread_before_ms = first_ms;
             size.receipts += span.receipts;
         }
@@ -125,7 +128,7 @@ impl FoldInput {
         let mut read = DigestRun::default();
         for stored in self.receipts {
             match stored.decode() {
-                Ok(receipt) => read.add(&receipt, stored.kind),
+                Ok(receipt) => read.add(&receipt, stored.kind, &self.deposit_items),
                 Err(_) => change.state.damaged += 1,
             }
         }

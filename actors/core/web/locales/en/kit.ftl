@@ -197,3 +197,4 @@ form-choose = Choose…
 record-in-file = From the settings file
 record-title = Name in lists
 record-secret-remove = Remove what is stored as “{ $field }”
+menu-group-money = Money

@@ -201,3 +201,4 @@ form-choose = Выберите…
 record-in-file = Из файла настроек
 record-title = Название в списках
 record-secret-remove = Удалить сохранённое значение поля «{ $field }»
+menu-group-money = Деньги

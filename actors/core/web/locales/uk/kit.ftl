@@ -201,3 +201,4 @@ form-choose = Виберіть…
 record-in-file = З файлу налаштувань
 record-title = Назва в списках
 record-secret-remove = Видалити збережене значення поля «{ $field }»
+menu-group-money = Гроші

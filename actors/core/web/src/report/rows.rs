@@ -77,6 +77,15 @@ impl<T> ReportBuilder<T> {
         self
     }
 
+    /// Pages show the last column in place of these: see [`ReportColumn::replaces`].
+    #[must_use]
+    pub fn in_place_of(mut self, names: &'static [&'static str]) -> ReportBuilder<T> {
+        if let Some(column) = self.table.columns.last_mut() {
+            column.replaces = names;
+        }
+        self
+    }
+
     /// The last column is a percentage, whose total is the share of one summed column in another.
     #[must_use]
     pub fn totalled_as(mut self, share: ColumnShare) -> ReportBuilder<T> {

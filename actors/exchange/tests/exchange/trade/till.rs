@@ -112,6 +112,7 @@ impl Till {
                 returned,
                 fiscal: Default::default(),
                 dish: None,
+                is_deposit: false,
             };
             sold.part(Quantity::from_thousandths(thousandths)).expect("no more than was sold")
         };
@@ -223,6 +224,7 @@ impl Till {
             exempt: shift.exempt,
             tips: Vec::new(),
             unsold: Default::default(),
+            sold: None,
         };
         let over_short = Money::from_minor(-50);
         self.documents.push(Document::ShiftClosed(Box::new(ShiftClosed {

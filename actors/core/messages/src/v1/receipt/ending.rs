@@ -5,7 +5,7 @@ use crate::v1::receipt as v1;
 use chrono::{DateTime, FixedOffset, NaiveDate};
 use domain::ids::TillAddress;
 use domain::money::Money;
-use domain::promotion::{PromotionSummary, SaleContext};
+use domain::promotion::{LineFacts, PromotionSummary, SaleContext};
 use domain::receipt::fiscal::FiscalTraits;
 use domain::receipt::order::{OrderStep, OrderTask};
 use domain::receipt::{Discount, DiscountBy, FiscalProof, Line, LineSource, OpenReceipt, Tender};
@@ -72,7 +72,10 @@ pub fn line(line: &Line) -> v1::ReceiptLine {
         off: line.off().to_vec(),
         load: line.traits.is_money(),
         ticket: line.traits.ticket.clone(),
-        facts: line.traits.facts.clone(),
+        facts: LineFacts {
+            is_deposit: line.traits.facts.is_deposit || line.traits.buy_back,
+            ..line.traits.facts.clone()
+        },
         fiscal: FiscalTraits { kept_mark: line.traits.mark.clone().map(Box::new), ..line.traits.fiscal.clone() },
     }
 }

@@ -1,0 +1,177 @@
+//! What a receipt means for the books. Every figure of sales, tax and takings is a sum of its [`postings`].
+//!
+//! Invariants:
+//! - BK-1 The postings of a receipt add up to zero.
+//! - BK-2 Net sales are goods and services after discounts and returns, without tax, tips, rounding or money held.
+//! - BK-3 Lines are judged, and not receipts: a gift card beside a loaf is money held, and the loaf is a sale.
+
+mod account;
+mod figures;
+
+pub use account::{Account, PostingSide};
+pub use figures::SalesFigures;
+
+use crate::money::Money;
+use crate::receipt::off::OffBy;
+use crate::receipt::{PriceVat, ReceiptKind};
+use crate::tax::TaxedLine;
+use crate::vat::VatRate;
+
+/// A closed receipt, whichever form it is stored in. Its amounts are positive on a return too.
+#[derive(Clone, Debug)]
+pub struct BookedReceipt<'a> {
+    pub kind: ReceiptKind,
+    pub prices: PriceVat,
+    /// None of them is voided.
+    pub lines: Vec<BookedLine<'a>>,
+    pub payments: Vec<BookedPayment>,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub struct BookedLine<'a> {
+    pub taxed: TaxedLine<'a>,
+    /// The line sells nothing, and its money goes to this account.
+    pub held_in: Option<Account>,
+    /// It is at shelf prices.
+    pub discount: Money,
+    /// It is below zero in the customer's favour.
+    pub rounding: Money,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub struct BookedPayment {
+    pub account: Account,
+    /// Change is a payment below zero.
+    pub amount: Money,
+    /// It was charged on top of the amount.
+    pub tip: Money,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Posting<'a> {
+    pub side: PostingSide,
+    pub account: Account,
+    /// A debit is above zero, and a credit below.
+    pub amount: Money,
+    /// Only a posting to [`Account::Tax`] has one.
+    pub tax: Option<TaxBase<'a>>,
+}
+
+/// What a tax was charged on. The amounts are below zero on a return.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct TaxBase<'a> {
+    /// It is empty for the rate of an item without a class.
+    pub name: &'a str,
+    /// Goods without tax have [`VatRate::None`].
+    pub rate: VatRate,
+    pub base: Money,
+    /// This would have been taxable if the buyer were not exempt.
+    pub exempt: Money,
+    /// The base is money held that bears no tax, so it is no turnover of a tax return.
+    pub is_held: bool,
+}
+
+impl<'a> BookedLine<'a> {
+    pub fn new(taxed: TaxedLine<'a>, held_in: Option<Account>) -> BookedLine<'a> {
+        let discount = taxed.off.iter().filter(|off| off.by != OffBy::Rounding).map(|off| off.amount).sum();
+        BookedLine { taxed, held_in, discount, rounding: taxed.rounding() }
+    }
+
+    /// Returns what the line adds to net sales, which is below zero on a return.
+    pub fn net_sales(&self, kind: ReceiptKind) -> Money {
+        if self.held_in.is_some() { Money::ZERO } else { signed(kind, self.net_amount()) }
+    }
+
+    fn net_amount(&self) -> Money {
+        self.taxed.amount - self.taxed.tax - self.rounding
+    }
+
+    fn discount_without_tax(&self, prices: PriceVat) -> Money {
+        let TaxedLine { rate, taxes, .. } = self.taxed;
+        // The line of an exempt buyer has no rate, but its shelf price had these taxes in it.
+        let in_price = if taxes.is_empty() { rate } else { VatRate::sum(taxes.iter().map(|tax| tax.rate)) };
+        match prices {
+            PriceVat::Included if self.discount.is_positive() => self.discount - in_price.contained_in(self.discount),
+            _ => self.discount,
+        }
+    }
+
+    fn post(&self, kind: ReceiptKind, prices: PriceVat, postings: &mut Vec<Posting<'a>>) {
+        let mut credit =
+            |account, amount| postings.extend(posting(PostingSide::Charged, account, -signed(kind, amount)));
+        let net = self.net_amount();
+        match (self.held_in, kind) {
+            (None, ReceiptKind::Sale) => {
+                let discount = self.discount_without_tax(prices);
+                credit(Account::Sales, net + discount);
+                credit(Account::Discounts, -discount);
+            }
+            (None, ReceiptKind::Return) => credit(Account::Returns, net),
+            // The tax on a bottle goes back with its deposit.
+            (Some(Account::Bottles), _) => credit(Account::Bottles, net),
+            // The customer can spend all of it, whatever tax is due now.
+            (Some(account), _) => {
+                credit(account, net + self.taxed.tax);
+                credit(Account::TaxOnAdvances, -self.taxed.tax);
+            }
+        }
+        credit(Account::Rounding, self.rounding);
+        self.post_taxes(kind, prices, postings);
+    }
+
+    fn post_taxes(&self, kind: ReceiptKind, prices: PriceVat, postings: &mut Vec<Posting<'a>>) {
+        let TaxedLine { rate, tax, taxes, .. } = self.taxed;
+        if matches!(self.held_in, Some(Account::Deposits | Account::Customers)) && tax.is_zero() {
+            return;
+        }
+        let base = signed(kind, self.taxed.base(prices));
+        let is_held = self.held_in.is_some() && tax.is_zero();
+        let mut post = |tax: TaxBase<'a>, amount| {
+            let amount = -signed(kind, amount);
+            postings.push(Posting { side: PostingSide::Charged, account: Account::Tax, amount, tax: Some(tax) });
+        };
+
+        let unnamed = TaxBase { name: "", rate, base, exempt: Money::ZERO, is_held };
+        if taxes.is_empty() {
+            post(unnamed, tax);
+        }
+        for tax in taxes {
+            let named = TaxBase { name: &tax.name, rate: tax.rate, ..unnamed };
+            post(if tax.exempt { TaxBase { base: Money::ZERO, exempt: base, ..named } } else { named }, tax.amount);
+        }
+    }
+}
+
+impl BookedReceipt<'_> {
+    /// Tells whether it counts as a sale, as in the average sale. The new goods of an even exchange do not.
+    pub fn is_sale(&self) -> bool {
+        let is_swap = self.payments.iter().any(|paid| paid.account == Account::Exchange)
+            && self.payments.iter().all(|paid| paid.account == Account::Exchange || paid.amount.is_zero());
+        self.kind == ReceiptKind::Sale && !is_swap && self.lines.iter().any(|line| line.held_in.is_none())
+    }
+}
+
+/// Returns the postings of each line and each payment. Only those of a tax may be zero.
+pub fn postings<'a>(receipt: &BookedReceipt<'a>) -> Vec<Posting<'a>> {
+    let kind = receipt.kind;
+    let mut postings = Vec::with_capacity(2 * receipt.lines.len() + receipt.payments.len());
+    for line in &receipt.lines {
+        line.post(kind, receipt.prices, &mut postings);
+    }
+    for paid in &receipt.payments {
+        postings.extend(posting(PostingSide::Paid, paid.account, signed(kind, paid.amount + paid.tip)));
+        postings.extend(posting(PostingSide::Charged, Account::Tips, -signed(kind, paid.tip)));
+    }
+    postings
+}
+
+fn posting(side: PostingSide, account: Account, amount: Money) -> Option<Posting<'static>> {
+    (!amount.is_zero()).then_some(Posting { side, account, amount, tax: None })
+}
+
+fn signed(kind: ReceiptKind, amount: Money) -> Money {
+    match kind {
+        ReceiptKind::Sale => amount,
+        ReceiptKind::Return => -amount,
+    }
+}

@@ -1,0 +1,56 @@
+//! Adds postings up to the few figures that most reports show.
+
+use std::ops::AddAssign;
+
+use serde::{Deserialize, Serialize};
+
+use super::{Account, Posting};
+use crate::money::Money;
+use crate::vat::VatRate;
+
+/// None of the amounts has tax in it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct SalesFigures {
+    pub net_sales: Money,
+    pub discounts: Money,
+    pub returns: Money,
+    /// It leaves out the tax on money held.
+    pub tax: Money,
+    pub rounding: Money,
+    /// These sales, less returns, bear no tax at any rate.
+    pub untaxed: Money,
+}
+
+impl SalesFigures {
+    pub fn of(postings: &[Posting<'_>]) -> SalesFigures {
+        let mut figures = SalesFigures::default();
+        for &Posting { account, amount, tax, .. } in postings {
+            if account.is_net_sales() {
+                figures.net_sales -= amount;
+            }
+            match account {
+                Account::Discounts => figures.discounts += amount,
+                Account::Returns => figures.returns += amount,
+                Account::Tax | Account::TaxOnAdvances => figures.tax -= amount,
+                Account::Rounding => figures.rounding -= amount,
+                _ => {}
+            }
+            if let Some(untaxed) = tax.filter(|tax| tax.rate == VatRate::None && !tax.is_held) {
+                figures.untaxed += untaxed.base;
+            }
+        }
+        figures
+    }
+}
+
+impl AddAssign for SalesFigures {
+    fn add_assign(&mut self, more: SalesFigures) {
+        self.net_sales += more.net_sales;
+        self.discounts += more.discounts;
+        self.returns += more.returns;
+        self.tax += more.tax;
+        self.rounding += more.rounding;
+        self.untaxed += more.untaxed;
+    }
+}

@@ -1,0 +1,86 @@
+//! Reads a stored receipt for [`domain::books`], whichever release or foreign program has made it.
+
+use std::collections::BTreeSet;
+
+use domain::books::{Account, BookedLine, BookedPayment, BookedReceipt};
+use domain::money::Money;
+use domain::receipt::account::MovementKind;
+use domain::receipt::{PaymentProof, ReceiptKind};
+
+use super::{Receipt, ReceiptLine, ReceiptTender};
+
+/// These items are deposits on packaging. The returns of earlier releases do not say which of their lines are.
+#[derive(Clone, Debug, Default)]
+pub struct DepositItems(pub BTreeSet<String>);
+
+impl ReceiptLine {
+    pub fn is_packaging_deposit(&self) -> bool {
+        self.deposit_of.is_some() || self.facts.is_deposit
+    }
+}
+
+impl Receipt {
+    /// The lines of the result are those that are not voided, in their order.
+    pub fn booked(&self, deposit_items: &DepositItems) -> BookedReceipt<'_> {
+        let mut loads = self.accounts.iter().filter(|moved| moved.kind == MovementKind::Load);
+        let mut lines = Vec::with_capacity(self.lines.len());
+        for line in self.lines.iter().filter(|line| !line.voided) {
+            let is_returned_deposit = self.kind == ReceiptKind::Return && deposit_items.0.contains(&line.code.0);
+            let held_in = if self.moves_deposit() {
+                Some(Account::Deposits)
+            } else if line.load {
+                // A till makes one operation for each such line that has an amount, in the order of the lines.
+                let load = if line.amount.is_positive() { loads.next() } else { None };
+                Some(load.map_or(Account::GiftCards, |load| Account::of_wallet(load.wallet)))
+            } else {
+                (line.is_packaging_deposit() || is_returned_deposit).then_some(Account::Bottles)
+            };
+            let booked = BookedLine::new(line.taxed(), held_in);
+            lines.push(if line.off.is_empty() { BookedLine { discount: line.discount, ..booked } } else { booked });
+        }
+        self.add_stated_rounding(&mut lines);
+        self.add_stated_tax(&mut lines);
+
+        let change = BookedPayment { account: Account::Cash, amount: -self.change, tip: Money::ZERO };
+        let payments = self.tenders.iter().map(|tender| self.payment_by(tender)).chain([change]).collect();
+        BookedReceipt { kind: self.kind, prices: self.price_vat(), lines, payments }
+    }
+
+    fn payment_by(&self, tender: &ReceiptTender) -> BookedPayment {
+        let account = if self.is_deposit(tender) {
+            Account::Deposits
+        } else if tender.proof.as_ref().is_some_and(PaymentProof::is_online) {
+            Account::Online
+        } else {
+            Account::of_tender(tender.tender)
+        };
+        BookedPayment { account, amount: tender.amount, tip: tender.tip() }
+    }
+
+    /// The first release counted the rounding of cash among the lines' discounts, and stated only its sum.
+    fn add_stated_rounding(&self, lines: &mut [BookedLine<'_>]) {
+        if self.rounding.is_zero() || lines.iter().any(|line| !line.taxed.off.is_empty()) {
+            return;
+        }
+        if let Some(line) = lines.iter_mut().max_by_key(|line| (line.discount.abs(), line.taxed.amount)) {
+            line.rounding = self.rounding;
+            if !line.discount.is_zero() {
+                line.discount += self.rounding;
+            }
+        }
+    }
+
+    /// A foreign till may round its tax by rate, and then the sum that it states is the one that is due.
+    fn add_stated_tax(&self, lines: &mut [BookedLine<'_>]) {
+        if self.tax.is_some() || lines.iter().any(|line| !line.taxed.taxes.is_empty()) {
+            return;
+        }
+        for stated in &self.vat {
+            let of_lines: Money =
+                lines.iter().filter(|line| line.taxed.rate == stated.rate).map(|line| line.taxed.tax).sum();
+            if let Some(line) = lines.iter_mut().find(|line| line.taxed.rate == stated.rate) {
+                line.taxed.tax += stated.amount - of_lines;
+            }
+        }
+    }
+}
