@@ -299,7 +299,7 @@ fn a_report_that_does_not_exist() {
         &["report", "profit", "--data", "hq"],
         &expect![[r#"
             exit 1
-            hq-node: there is no report "profit": choose one of sales, store_sales, shifts, cash, returns, cancelled, voids, voids_by_cashier, audit, reconcile, compare, weekdays, cashiers, four_way, taxes, promotion_results, stock_margin, stock_turnover, stock_losses, stock_suppliers, stock_vat_sales, stock_vat_purchases, stock_on_the_way, stock_revaluations, stock_debts, stock_food_cost, orders_deposits, chain_waiter, chain_table, chain_hour, chain_day, chain_dish, chain_incidents, chain_modifier, chain_losses, chain_cash_up, venues_film, venues_film_tariff, venues_tariff, venues_session, venues_venue, venues_day, venues_distributor, venues_channel
+            hq-node: there is no report "profit": choose one of sales, store_sales, shifts, cash, returns, cancelled, voids, voids_by_cashier, audit, reconcile, compare, weekdays, cashiers, four_way, taxes, summary, promotion_results, stock_margin, stock_turnover, stock_losses, stock_suppliers, stock_vat_sales, stock_vat_purchases, stock_on_the_way, stock_revaluations, stock_debts, stock_food_cost, orders_deposits, chain_waiter, chain_table, chain_hour, chain_day, chain_dish, chain_incidents, chain_modifier, chain_losses, chain_cash_up, venues_film, venues_film_tariff, venues_tariff, venues_session, venues_venue, venues_day, venues_distributor, venues_channel
         "#]],
     );
     check(

@@ -284,8 +284,8 @@ async fn the_sales_report_in_every_form() {
     let csv = get("/api/v1/reports/sales?by=store&format=csv").await;
     assert!(csv.headers()["content-type"].to_str().unwrap().starts_with("text/csv"));
     expect![[r#"
-        store,receipts,sales,returns,net,vat
-        S1,2,12.50,0.00,12.50,0.00
+        store,receipts,sales,returns,net,vat,sale_receipts,gross_sales,goods_discounts,goods_returns,net_sales,tax
+        S1,2,12.50,0.00,12.50,0.00,2,12.50,0.00,0.00,12.50,0.00
     "#]]
     .assert_eq(&csv.text().await.unwrap());
     let rows = get("/api/v1/reports/sales?by=hour&from=2026-11-25").await.json::<Value>().await.unwrap();

@@ -179,9 +179,9 @@ async fn cash_and_shifts() {
     "#]]
     .assert_eq(&shop.csv("cash", &[]).await);
     expect![[r#"
-        day,store,till,shift,opened,closed,operator,receipts,sales,returns,net,cancelled,cancelled_total,expected,counted,over_short
-        2026-11-25,S1,1,1,2026-11-25 08:00:00,2026-11-25 22:00:00,7,1,20.00,0.00,20.00,0,0.00,100.00,70.00,-30.00
-        2026-11-26,S1,1,2,2026-11-26 08:00:00,,7,1,10.00,0.00,10.00,0,0.00,,,
+        day,store,till,shift,opened,closed,operator,receipts,sales,returns,net,cancelled,cancelled_total,expected,counted,over_short,net_sales
+        2026-11-25,S1,1,1,2026-11-25 08:00:00,2026-11-25 22:00:00,7,1,20.00,0.00,20.00,0,0.00,100.00,70.00,-30.00,18.18
+        2026-11-26,S1,1,2,2026-11-26 08:00:00,,7,1,10.00,0.00,10.00,0,0.00,,,,9.09
     "#]].assert_eq(&shop.csv("shifts", &[]).await);
 }
 

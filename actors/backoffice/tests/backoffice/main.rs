@@ -176,13 +176,13 @@ async fn invariant_bo1_a_receipt_is_applied_once() {
     shop.report(
         "store",
         expect![[r#"
-        store  receipts   sales  returns    net   vat
-        -----  --------  ------  -------  -----  ----
-        S1            4  208.80   186.80  22.00  3.88
-        S2            1   47.70     0.00  47.70  3.88
-        -----  --------  ------  -------  -----  ----
-        total         5  256.50   186.80  69.70  7.76
-    "#]],
+            store  receipts   sales  returns    net   vat  sale_receipts  gross_sales  goods_discounts  goods_returns  net_sales   tax
+            -----  --------  ------  -------  -----  ----  -------------  -----------  ---------------  -------------  ---------  ----
+            S1            4  208.80   186.80  22.00  3.88              3       187.31             0.00         169.19      18.12  3.88
+            S2            1   47.70     0.00  47.70  3.88              1        43.82             0.00           0.00      43.82  3.88
+            -----  --------  ------  -------  -----  ----  -------------  -----------  ---------------  -------------  ---------  ----
+            total         5  256.50   186.80  69.70  7.76              4       231.13             0.00         169.19      61.94  7.76
+        "#]],
     )
     .await;
 }
@@ -238,13 +238,13 @@ async fn invariant_bo3_what_does_not_add_up_is_parked_and_changes_nothing() {
     shop.report(
         "store",
         expect![[r#"
-        store  receipts   sales  returns     net    vat
-        -----  --------  ------  -------  ------  -----
-        S1            1  179.80     0.00  179.80  16.35
-        S2            1    1.00     0.00    1.00   0.09
-        -----  --------  ------  -------  ------  -----
-        total         2  180.80     0.00  180.80  16.44
-    "#]],
+            store  receipts   sales  returns     net    vat  sale_receipts  gross_sales  goods_discounts  goods_returns  net_sales    tax
+            -----  --------  ------  -------  ------  -----  -------------  -----------  ---------------  -------------  ---------  -----
+            S1            1  179.80     0.00  179.80  16.35              1       163.45             0.00           0.00     163.45  16.35
+            S2            1    1.00     0.00    1.00   0.09              1         0.91             0.00           0.00       0.91   0.09
+            -----  --------  ------  -------  ------  -----  -------------  -----------  ---------------  -------------  ---------  -----
+            total         2  180.80     0.00  180.80  16.44              2       164.36             0.00           0.00     164.36  16.44
+        "#]],
     )
     .await;
 }
@@ -271,8 +271,8 @@ async fn invariant_bo2_rebuild_finds_a_corrupted_sum_and_mends_it() {
     shop.database.writer.execute_unprepared("DELETE FROM sales_tender WHERE store = 'S2'").await.unwrap();
     let found = rebuild::rebuild(&shop.database, true, rebuild::RebuildScope::Everything).await.unwrap();
     expect![[r#"
-        sales_item ((2026-11-25, "S1"), "20"): the table says ItemSums { name: "", quantity: 3000, sums: Sums { receipts: 3, sales: 2801, returns: 700, vat: 379 } }, the receipts make ItemSums { name: "", quantity: 3000, sums: Sums { receipts: 3, sales: 2800, returns: 700, vat: 379 } }
-        sales_tender ((2026-11-26, "S2"), "cash"): missing, the receipts make Sums { receipts: 1, sales: 4770, returns: 0, vat: 0 }"#]].assert_eq(&found.told.join("\n"));
+        sales_item ((2026-11-25, "S1"), "20"): the table says ItemSums { name: "", quantity: 3000, sums: Sums { receipts: 3, sales: 2801, returns: 700, vat: 379, net_sales: 1721 } }, the receipts make ItemSums { name: "", quantity: 3000, sums: Sums { receipts: 3, sales: 2800, returns: 700, vat: 379, net_sales: 1721 } }
+        sales_tender ((2026-11-26, "S2"), "cash"): missing, the receipts make TenderSums { sums: Sums { receipts: 1, sales: 4770, returns: 0, vat: 0, net_sales: 0 }, tips: 0 }"#]].assert_eq(&found.told.join("\n"));
     assert_eq!(
         rebuild::rebuild(&shop.database, false, rebuild::RebuildScope::Everything).await.unwrap().differences,
         0

@@ -13,75 +13,75 @@ async fn sales_by_everything() {
     shop.report(
         "day",
         expect![[r#"
-        day         receipts   sales  returns    net   vat
-        ----------  --------  ------  -------  -----  ----
-        2026-11-25         3  207.80   186.80  21.00  3.79
-        2026-11-26         1   47.70     0.00  47.70  3.88
-        ----------  --------  ------  -------  -----  ----
-        total              4  255.50   186.80  68.70  7.67
-    "#]],
+            day         receipts   sales  returns    net   vat  sale_receipts  gross_sales  goods_discounts  goods_returns  net_sales   tax
+            ----------  --------  ------  -------  -----  ----  -------------  -----------  ---------------  -------------  ---------  ----
+            2026-11-25         3  207.80   186.80  21.00  3.79              2       186.40             0.00         169.19      17.21  3.79
+            2026-11-26         1   47.70     0.00  47.70  3.88              1        43.82             0.00           0.00      43.82  3.88
+            ----------  --------  ------  -------  -----  ----  -------------  -----------  ---------------  -------------  ---------  ----
+            total              4  255.50   186.80  68.70  7.67              3       230.22             0.00         169.19      61.03  7.67
+        "#]],
     )
     .await;
     shop.report(
         "till",
         expect![[r#"
-        till   receipts   sales  returns    net   vat
-        -----  --------  ------  -------  -----  ----
-        S1/1          3  207.80   186.80  21.00  3.79
-        S2/1          1   47.70     0.00  47.70  3.88
-        -----  --------  ------  -------  -----  ----
-        total         4  255.50   186.80  68.70  7.67
-    "#]],
+            till   receipts   sales  returns    net   vat  sale_receipts  gross_sales  goods_discounts  goods_returns  net_sales   tax
+            -----  --------  ------  -------  -----  ----  -------------  -----------  ---------------  -------------  ---------  ----
+            S1/1          3  207.80   186.80  21.00  3.79              2       186.40             0.00         169.19      17.21  3.79
+            S2/1          1   47.70     0.00  47.70  3.88              1        43.82             0.00           0.00      43.82  3.88
+            -----  --------  ------  -------  -----  ----  -------------  -----------  ---------------  -------------  ---------  ----
+            total         4  255.50   186.80  68.70  7.67              3       230.22             0.00         169.19      61.03  7.67
+        "#]],
     )
     .await;
     shop.report(
         "product",
         expect![[r#"
-        product  lines   sales  returns    net   vat
-        -------  -----  ------  -------  -----  ----
-        10           3  222.50   179.80  42.70  3.88
-        20           3   28.00     7.00  21.00  3.79
-        9            1    5.00     0.00   5.00  0.00
-        -------  -----  ------  -------  -----  ----
-        total        7  255.50   186.80  68.70  7.67
-    "#]],
+            product  lines   sales  returns    net   vat  refunded  net_sales   tax
+            -------  -----  ------  -------  -----  ----  --------  ---------  ----
+            10           3  222.50   179.80  42.70  3.88    179.80      38.82  3.88
+            20           3   28.00     7.00  21.00  3.79      7.00      17.21  3.79
+            9            1    5.00     0.00   5.00  0.00      0.00       5.00  0.00
+            -------  -----  ------  -------  -----  ----  --------  ---------  ----
+            total        7  255.50   186.80  68.70  7.67    186.80      61.03  7.67
+        "#]],
     )
     .await;
     shop.report(
         "hour",
         expect![[r#"
-        hour   receipts   sales  returns      net     vat
-        -----  --------  ------  -------  -------  ------
-        09            2  234.50     0.00   234.50   21.49
-        10            2   21.00   186.80  -165.80  -13.82
-        -----  --------  ------  -------  -------  ------
-        total         4  255.50   186.80    68.70    7.67
-    "#]],
+            hour   receipts   sales  returns      net     vat  sale_receipts  gross_sales  goods_discounts  goods_returns  net_sales     tax
+            -----  --------  ------  -------  -------  ------  -------------  -----------  ---------------  -------------  ---------  ------
+            09            2  234.50     0.00   234.50   21.49              2       213.01             0.00           0.00     213.01   21.49
+            10            2   21.00   186.80  -165.80  -13.82              1        17.21             0.00         169.19    -151.98  -13.82
+            -----  --------  ------  -------  -------  ------  -------------  -----------  ---------------  -------------  ---------  ------
+            total         4  255.50   186.80    68.70    7.67              3       230.22             0.00         169.19      61.03    7.67
+        "#]],
     )
     .await;
     shop.report(
         "tender",
         expect![[r#"
-        tender  receipts   sales  returns    net
-        ------  --------  ------  -------  -----
-        card           1   21.00     0.00  21.00
-        cash           3  234.50   186.80  47.70
-        ------  --------  ------  -------  -----
-        total             255.50   186.80  68.70
-    "#]],
+            tender  receipts   sales  returns    net  tips  taken
+            ------  --------  ------  -------  -----  ----  -----
+            card           1   21.00     0.00  21.00  0.00  21.00
+            cash           3  234.50   186.80  47.70  0.00  47.70
+            ------  --------  ------  -------  -----  ----  -----
+            total             255.50   186.80  68.70  0.00  68.70
+        "#]],
     )
     .await;
     shop.report(
         "vat",
         expect![[r#"
-        vat    receipts   sales  returns    net  vat_amount
-        -----  --------  ------  -------  -----  ----------
-        none          1    5.00     0.00   5.00        0.00
-        10            3  222.50   179.80  42.70        3.88
-        22            3   28.00     7.00  21.00        3.79
-        -----  --------  ------  -------  -----  ----------
-        total            255.50   186.80  68.70        7.67
-    "#]],
+            vat    receipts   sales  returns    net  vat_amount  net_sales
+            -----  --------  ------  -------  -----  ----------  ---------
+            none          1    5.00     0.00   5.00        0.00       5.00
+            10            3  222.50   179.80  42.70        3.88      38.82
+            22            3   28.00     7.00  21.00        3.79      17.21
+            -----  --------  ------  -------  -----  ----------  ---------
+            total            255.50   186.80  68.70        7.67      61.03
+        "#]],
     )
     .await;
 }
@@ -102,19 +102,19 @@ async fn a_report_takes_days_and_a_store_and_refuses_what_it_does_not_know() {
     };
     let table = run("store", "2026-11-26", "2026-11-26", None).await.unwrap();
     expect![[r#"
-        store,receipts,sales,returns,net,vat
-        S2,1,47.70,0.00,47.70,3.88
+        store,receipts,sales,returns,net,vat,sale_receipts,gross_sales,goods_discounts,goods_returns,net_sales,tax
+        S2,1,47.70,0.00,47.70,3.88,1,43.82,0.00,0.00,43.82,3.88
     "#]]
     .assert_eq(&String::from_utf8(render::csv(&table)).unwrap());
     let table = run("product", "2026-11-01", "2026-11-30", Some("S1")).await.unwrap();
-    expect![[r#"[{"lines":2,"net":"0.00","product":"10","returns":"179.80","sales":"179.80","vat":"0.00"},{"lines":3,"net":"21.00","product":"20","returns":"7.00","sales":"28.00","vat":"3.79"}]"#]].assert_eq(&render::json(&table).to_string());
+    expect![[r#"[{"lines":2,"net":"0.00","net_sales":"0.00","product":"10","refunded":"179.80","returns":"179.80","sales":"179.80","tax":"0.00","vat":"0.00"},{"lines":3,"net":"21.00","net_sales":"17.21","product":"20","refunded":"7.00","returns":"7.00","sales":"28.00","tax":"3.79","vat":"3.79"}]"#]].assert_eq(&render::json(&table).to_string());
     let xlsx = render::xlsx("Sales", &table).unwrap();
     assert_eq!(&xlsx[..2], b"PK", "a workbook is a zip file");
     let refusal = run("weather", "2026-11-26", "2026-11-26", None).await.unwrap_err().to_string();
     expect![[r#"report "store_sales" cannot be made by "weather": choose one of day, store, till, product, hour, tender, vat, group, cashier, style, brand"#]].assert_eq(&refusal);
     let refusal = run("day", "2026-11-27", "2026-11-26", None).await.unwrap_err().to_string();
     expect!["the first day, 2026-11-27, is after the last, 2026-11-26"].assert_eq(&refusal);
-    expect![[r#"there is no report "profit": choose one of sales, store_sales, shifts, cash, returns, cancelled, voids, voids_by_cashier, audit, reconcile, compare, weekdays, cashiers, four_way, taxes"#]]
+    expect![[r#"there is no report "profit": choose one of sales, store_sales, shifts, cash, returns, cancelled, voids, voids_by_cashier, audit, reconcile, compare, weekdays, cashiers, four_way, taxes, summary"#]]
         .assert_eq(&reports::REPORTS.find("profit").err().unwrap().to_string());
 }
 

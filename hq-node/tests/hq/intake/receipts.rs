@@ -53,8 +53,8 @@ fn foreign_receipts_are_booked_once_and_apart_from_our_tills() {
         let table = reports::REPORTS.find("sales").unwrap().run(&database.reader, &arguments).await.unwrap();
         let rows = table.rows.iter().map(|row| row.iter().map(ToString::to_string).collect::<Vec<_>>().join(" "));
         expect![[r#"
-            S1/1000001 2 15.00 0.00 15.00 0.00
-            S1/2742579 1 20.00 0.00 20.00 0.00"#]]
+            S1/1000001 2 15.00 0.00 15.00 0.00 2 15.00 0.00 0.00 15.00 0.00
+            S1/2742579 1 20.00 0.00 20.00 0.00 1 20.00 0.00 0.00 20.00 0.00"#]]
         .assert_eq(&rows.collect::<Vec<_>>().join("\n"));
         let tills = backoffice::tills::states(&database.reader).await.unwrap();
         assert_eq!(tills.iter().map(|till| till.last_sequence).collect::<Vec<_>>(), [0, 3, 1]);
