@@ -84,7 +84,7 @@ fn voids_an_exchange_and_a_corrected_tender_add_up_at_the_head_office() {
         assert_eq!(["Cash", "Card", "Exchange"].map(|tender| row(&tenders, tender)[4]), ["30.00", "40.00", "0.00"]);
         assert_eq!(row(&store.page("/reports/reconcile", &session).await, "2 Jun 2026")[4..], ["6", "OK"]);
         let shifts = store.page("/reports/shifts", &session).await;
-        assert_eq!(row(&shifts, "2 Jun 2026")[10..], ["70.00", "0", "0.00", "30.00", "30.00", "0.00"]);
+        assert_eq!(row(&shifts, "2 Jun 2026")[10..], ["70.00", "0", "0.00", "30.00", "30.00", "0.00", "63.63"]);
         assert!(store.page("/reports/audit?kind=tender_corrected", &session).await.contains("cash → card"));
         store.chain.stop().await;
     });

@@ -327,6 +327,7 @@ async function keepAwake() {
 /** @type {TimedKey[]} */
 let keys = [];
 let keyTimer = 0;
+let isTabbing = false;
 
 function sendKeys() {
   clearTimeout(keyTimer);
@@ -354,7 +355,9 @@ function nameOf(event) {
 function onKey(event) {
   const name = nameOf(event);
   // Outside of a scan, Tab and the space bar work the buttons. Enter never does: it may be a scanner's.
-  const worksButton = name === "Tab" || (name === " " && document.activeElement?.matches("button:focus-visible"));
+  const worksButton = name === "Tab" || (name === " " && isTabbing && document.activeElement?.matches("button"));
+  // A button that was tapped has the focus too, and a space in a phone number must not press it.
+  if (name) isTabbing = Boolean(worksButton);
   if (!name || (worksButton && keys.length === 0)) return;
   event.preventDefault();
   keys.push({ name, at_ms: Math.round(event.timeStamp), is_repeat: event.repeat });

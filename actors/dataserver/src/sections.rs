@@ -15,6 +15,7 @@ use messages::v1::settings::{
 use serde_json::Value;
 
 use crate::invalid::InvalidRecord;
+pub(crate) use checks::LABEL_CHARS_MAX;
 use checks::SectionCheck;
 
 /// A section's name and its type-erased conversions.

@@ -2,11 +2,14 @@
 
 use std::net::Ipv4Addr;
 
+use domain::expect_that;
 use domain::ids::StoreId;
+use domain::validation::ValidationErrors;
 use domain::validation::{ValidationError, check_range, check_text};
 use domain::{require, validation_error};
 use lettre::message::Mailbox;
 use program::events::EventKind;
+use program::http::Uri;
 use serde::{Deserialize, Serialize};
 use web::address::escaped;
 use web::rights::StoreScope;
@@ -149,13 +152,23 @@ impl StoredRecipient {
 }
 
 impl StoredWebhook {
+    /// Returns what is wrong with the fields that can be judged one by one.
+    pub(crate) fn errors(&self) -> Vec<ValidationError> {
+        let mut errors = ValidationErrors::default();
+        errors.note(check_text("name", &self.name, NAME_CHARS_MAX));
+        expect_that!(errors, !errors.0.is_empty() || is_webhook_name(&self.name), "name", "bad-webhook-name");
+        errors.note(self.title.iter().try_for_each(|title| check_text("title", title, NAME_CHARS_MAX)));
+        errors.note(check_text("url", &self.url, TEXT_CHARS_MAX));
+        let is_address = self.url.parse::<Uri>().is_ok_and(|url| matches!(url.scheme_str(), Some("http" | "https")));
+        expect_that!(errors, is_address, "url", "bad-webhook-url");
+        expect_that!(errors, !self.events.is_empty(), "events", "bad-webhook-events");
+        errors.note(check_range("events_per_call", self.events_per_call.unwrap_or(1), 1..=EVENTS_PER_CALL_MAX));
+        errors.0
+    }
+
     fn settings(&self) -> Result<Webhook, ValidationError> {
-        check_text("name", &self.name, NAME_CHARS_MAX)?;
-        require!(is_webhook_name(&self.name), "name", "bad-webhook-name");
-        self.title.iter().try_for_each(|title| check_text("title", title, NAME_CHARS_MAX))?;
-        check_text("url", &self.url, TEXT_CHARS_MAX)?;
+        self.errors().into_iter().next().map_or(Ok(()), Err)?;
         let events_per_call = self.events_per_call.unwrap_or(1);
-        check_range("events_per_call", events_per_call, 1..=EVENTS_PER_CALL_MAX)?;
         let hook = Webhook {
             name: self.name.clone(),
             url: self.url.parse().map_err(|_| validation_error!("url", "bad-webhook-url"))?,

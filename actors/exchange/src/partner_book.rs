@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use anyhow::Context;
 use db::database::Database;
+use program::events::EventPublisher;
 use program::feature::NodeContext;
 use program::records::{Author, RecordList, RecordState, RecordStore, is_archived};
 use sea_orm::DbErr;
@@ -54,6 +55,10 @@ impl PartnerBook {
         let of_file = context.sections.get().cloned().unwrap_or_default();
         let store = RecordStore::of(context, PARTNERS);
         PartnerBook { store, ..PartnerBook::new(&context.database, &context.folder, of_file) }
+    }
+
+    pub(crate) fn publishing_to(self, events: EventPublisher) -> PartnerBook {
+        PartnerBook { store: self.store.publishing_to(events), ..self }
     }
 
     pub async fn has_any(&self) -> Result<bool, DbErr> {

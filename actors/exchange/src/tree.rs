@@ -31,6 +31,7 @@ pub fn register(context: &mut NodeContext, intake: Arc<dyn FileIntake>, works: b
         partner.trade_in(currency).map_err(|error| error.context(format!("[exchange.{name}]")))?;
     }
     let mut exchange = Exchange::new(&settings, &context.database, &context.folder, &context.clock, &intake)?;
+    exchange.book = exchange.book.publishing_to(context.events.clone());
     let has_leases = *context.partitions.borrow() != PartitionShare::Whole;
     if has_leases {
         exchange.cutting = CuttingPlace::PartitionOwners;

@@ -7,6 +7,7 @@ use db::{Executor, QueryExt};
 use domain::customer_order::{
     CustomerOrder, CustomerOrderKind, CustomerOrderStatus, CustomerOrderSummary, OrderCustomer,
 };
+use domain::loyalty::phone;
 use domain::money::Money;
 use domain::search::{SearchText, fold};
 use schemars::JsonSchema;
@@ -71,7 +72,8 @@ pub(crate) fn search_words(numbers: &[&str], customer: &OrderCustomer) -> String
 pub(crate) fn add_search(filter: &mut SqlFilter, text: &str) {
     let is_phone = text.chars().all(|sign| sign.is_ascii_digit() || "+()- ".contains(sign));
     // A national number has a zero where the international one has the country's code.
-    let phone = digits(text).trim_start_matches('0').to_owned();
+    let international = text.trim_start().starts_with(['+', '0']).then(|| phone::national_digits(text));
+    let phone = international.flatten().unwrap_or_else(|| digits(text).trim_start_matches('0').to_owned());
     let search = SearchText::new(if is_phone && phone.len() >= PHONE_DIGITS_MIN { &phone } else { text });
     let condition = filter.has_words("words", &search);
     filter.sql += &format!(" AND {condition}");

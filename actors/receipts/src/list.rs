@@ -110,6 +110,8 @@ async fn find_numbered(page: &ReceiptsPage, typed: &ReceiptSearchQuery) -> Resul
     let mut numbers = BTreeSet::from_iter(tills.map(complete));
     if numbers.len() > TILLS_TRIED_MAX || ReceiptKey::parse(short).is_some() {
         numbers = BTreeSet::from([short.to_owned()]);
+        // People type a store's code in either case, but a uid must be looked up only once.
+        numbers.extend(short.contains('/').then(|| short.to_uppercase()));
     }
 
     let mut found = Vec::new();

@@ -6,6 +6,7 @@ use std::ops::RangeInclusive;
 use chrono::{Days, NaiveDate, NaiveTime, TimeDelta};
 use domain::hours::read_time;
 use domain::item::Item;
+use domain::loyalty::phone;
 use domain::search::SearchText;
 use domain::tender::TenderKind;
 use domain::validation::ValidationError;
@@ -81,7 +82,7 @@ impl ReceiptSearchQuery {
             kind: KINDS.into_iter().find(|kind| *kind == self.kind).unwrap_or_default(),
             total: cell::optional("total", &self.total, parse_total)?,
             card: non_empty(&self.card).map(|card| card.trim_start_matches(['*', ' ']).to_owned()),
-            customer: non_empty(&self.customer).map(str::to_owned),
+            customer: non_empty(&self.customer).map(|typed| phone::digits(typed).unwrap_or_else(|| typed.to_owned())),
             tender: TenderKind::ALL.iter().copied().find(|kind| kind.name() == self.tender),
             vat: cell::optional("vat", &self.vat, |text| text.parse().or_else(|_| cell::vat(text)))?,
             group: non_empty(&self.group).map(str::to_owned),
@@ -135,8 +136,10 @@ fn whole_hour(hour: u32) -> Option<RangeInclusive<NaiveTime>> {
     Some(NaiveTime::from_hms_opt(hour, 0, 0)?..=NaiveTime::from_hms_opt(hour, 59, 59)?)
 }
 
-/// `typed` is a cashier's number or a part of a name.
+/// `typed` is a cashier's number, a part of a name, or "Anna (1)" as the list writes it.
 async fn cashier_numbers(db: &DatabaseConnection, typed: &str) -> Result<BTreeSet<String>, DbErr> {
+    let in_brackets = typed.strip_suffix(')').and_then(|rest| rest.rsplit_once('(')).map(|(_, number)| number);
+    let typed = in_brackets.filter(|number| number.parse::<u64>().is_ok()).unwrap_or(typed);
     let mut numbers = BTreeSet::from([typed.to_owned()]);
     if typed.bytes().all(|byte| byte.is_ascii_digit()) {
         return Ok(numbers);

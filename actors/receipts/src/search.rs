@@ -6,6 +6,7 @@ use std::ops::RangeInclusive;
 
 use chrono::{NaiveDate, NaiveTime, Timelike};
 use domain::ids::{ReceiptId, TillId};
+use domain::loyalty::phone;
 use domain::money::Money;
 use domain::search::SearchText;
 use domain::tender::TenderKind;
@@ -211,7 +212,10 @@ impl ReceiptFilter {
             && self.stores.as_ref().is_none_or(|stores| stores.iter().any(|store| store == receipt.store.as_str()))
             && self.times.as_ref().is_none_or(|times| is_within(times, at))
             && self.cashiers.as_ref().is_none_or(|cashiers| cashiers.contains(&receipt.operator.0))
-            && self.customer.as_ref().is_none_or(|customer| receipt.customer.as_ref() == Some(customer))
+            && self
+                .customer
+                .as_ref()
+                .is_none_or(|customer| receipt.customer.as_ref().is_some_and(|own| phone::same(own, customer)))
             && self.card.as_ref().is_none_or(|end| proofs.any(|proof| proof.card.ends_with(end)))
             && self.tender.is_none_or(|kind| receipt.tenders.iter().any(|tender| tender.tender == kind))
             && self.vat.is_none_or(|rate| lines().any(|line| line.vat_rate == rate))

@@ -1,6 +1,8 @@
 //! The suppliers of the chain, with their addresses and their terms.
 
+use domain::expect_that;
 use domain::text::is_same_name;
+use domain::validation::ValidationErrors;
 use std::collections::BTreeMap;
 
 use db::bulk::{self, UpsertSpec};
@@ -90,21 +92,24 @@ impl Supplier {
         fields
     }
 
+    /// Notes what is wrong with its own fields.
+    pub(crate) fn check_fields(&self, errors: &mut ValidationErrors) {
+        errors.note(check_text("name", &self.name, NAME_CHARS_MAX));
+        errors.note(check_optional_text("tax_number", &self.tax_number, TEXT_CHARS_MAX));
+        errors.note(check_optional_text("contact", &self.contact, TEXT_CHARS_MAX));
+        errors.note(check_optional_text("address", &self.address, TEXT_CHARS_MAX));
+        errors.note(check_optional_text("email", &self.email, EMAIL_CHARS_MAX));
+        let is_address = self.email.is_empty() || domain::mail::is_address(&self.email);
+        expect_that!(errors, is_address, "email", "bad-email", given = self.email);
+        errors.note(check_range("lead_days", self.lead_days, 0..=DAYS_MAX));
+        errors.note(check_range("interval_days", self.interval_days, 1..=DAYS_MAX));
+        errors.note(check_range("payment_days", self.payment_days.unwrap_or(0), 0..=DAYS_MAX));
+    }
+
     fn check(&self, all: &BTreeMap<String, Supplier>) -> Result<(), ValidationError> {
-        check_text("name", &self.name, NAME_CHARS_MAX)?;
-        check_optional_text("tax_number", &self.tax_number, TEXT_CHARS_MAX)?;
-        check_optional_text("contact", &self.contact, TEXT_CHARS_MAX)?;
-        check_optional_text("address", &self.address, TEXT_CHARS_MAX)?;
-        check_optional_text("email", &self.email, EMAIL_CHARS_MAX)?;
-        require!(
-            self.email.is_empty() || domain::mail::is_address(&self.email),
-            "email",
-            "bad-email",
-            given = self.email
-        );
-        check_range("lead_days", self.lead_days, 0..=DAYS_MAX)?;
-        check_range("interval_days", self.interval_days, 1..=DAYS_MAX)?;
-        check_range("payment_days", self.payment_days.unwrap_or(0), 0..=DAYS_MAX)?;
+        let mut errors = ValidationErrors::default();
+        self.check_fields(&mut errors);
+        errors.or(()).map_err(|mut errors| errors.swap_remove(0))?;
 
         require!(self.id.is_empty() || all.contains_key(&self.id), "", "bad-supplier", given = self.id);
         // An earlier release has told apart some names that now count as the same.

@@ -3,7 +3,7 @@
 use actix_web::web::Query;
 use askama::Template;
 use chrono::{Datelike, Days, Months, NaiveDate};
-use domain::books::{Account, PostingSide};
+use domain::books::{BookAccount, PostingSide};
 use domain::money::Money;
 use domain::vat::VatRate;
 use futures_util::try_join;
@@ -156,11 +156,11 @@ impl SummaryView<'_> {
         let SummaryView { page, summary, .. } = self;
         let trend = Trend::between(&page.l10n, before.net_sales().minor(), summary.net_sales().minor());
         let compared = trend.as_ref().map(|_| page.tr("summary-compared")).unwrap_or_default();
-        let by_card = summary.total(PostingSide::Paid, |account| account.is_money() && account != Account::Cash);
+        let by_card = summary.total(PostingSide::Paid, |account| account.is_money() && account != BookAccount::Cash);
         let share = percent(by_card.minor(), summary.money_taken().minor());
         let cashless =
             share.map(|share| page.l10n.tr_with("summary-cashless", [("share", page.l10n.percent(share).into())]));
-        let tax = summary.total(PostingSide::Charged, |account| account == Account::Tax);
+        let tax = summary.total(PostingSide::Charged, |account| account == BookAccount::Tax);
         vec![
             KeyFigure {
                 trend,
@@ -173,12 +173,12 @@ impl SummaryView<'_> {
     }
 
     fn charged(&self) -> Statement {
-        let rows = self.rows(PostingSide::Charged, Account::is_net_sales, "column-net-sales");
+        let rows = self.rows(PostingSide::Charged, BookAccount::is_net_sales, "column-net-sales");
         Statement { title: self.page.tr("summary-charged"), link: Some(self.sales_by("day")), rows }
     }
 
     fn paid(&self) -> Statement {
-        let rows = self.rows(PostingSide::Paid, Account::is_money, "summary-money-taken");
+        let rows = self.rows(PostingSide::Paid, BookAccount::is_money, "summary-money-taken");
         Statement { title: self.page.tr("summary-paid"), link: Some(self.sales_by("tender")), rows }
     }
 
@@ -188,7 +188,7 @@ impl SummaryView<'_> {
     }
 
     /// The accounts that are `is_first` stand above their subtotal.
-    fn rows(&self, side: PostingSide, is_first: fn(Account) -> bool, subtotal: &str) -> Vec<StatementRow> {
+    fn rows(&self, side: PostingSide, is_first: fn(BookAccount) -> bool, subtotal: &str) -> Vec<StatementRow> {
         let lines = |wanted| self.summary.lines(side).filter(move |line| is_first(line.account) == wanted);
         let mut rows = Vec::from_iter(lines(true).map(|line| self.row(side, &line)));
         rows.push(self.sum(subtotal, self.summary.total(side, is_first), "subtotal"));
@@ -201,11 +201,13 @@ impl SummaryView<'_> {
         let word = entry_word(side, line.account);
         let searched = |name, value: &str| drill::receipts(self.arguments, vec![(name, value.to_owned())]);
         let href = match (side, line.account) {
-            (PostingSide::Charged, Account::Sales) => searched("kind", "sale"),
-            (PostingSide::Charged, Account::Returns) => searched("kind", "return"),
-            (PostingSide::Paid, Account::Cash | Account::Card | Account::Qr) => searched("tender", line.account.name()),
-            (PostingSide::Paid, Account::GiftCards) => searched("tender", "gift"),
-            (PostingSide::Paid, Account::Customers) => searched("tender", "credit"),
+            (PostingSide::Charged, BookAccount::Sales) => searched("kind", "sale"),
+            (PostingSide::Charged, BookAccount::Returns) => searched("kind", "return"),
+            (PostingSide::Paid, BookAccount::Cash | BookAccount::Card | BookAccount::Qr) => {
+                searched("tender", line.account.name())
+            }
+            (PostingSide::Paid, BookAccount::GiftCards) => searched("tender", "gift"),
+            (PostingSide::Paid, BookAccount::Customers) => searched("tender", "credit"),
             _ => String::new(),
         };
         StatementRow {

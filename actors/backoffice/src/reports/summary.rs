@@ -1,7 +1,7 @@
 //! What was charged in a period and how it was paid, from the sums of postings. Both sides have the same total.
 
 use db::QueryExt;
-use domain::books::{Account, PostingSide};
+use domain::books::{BookAccount, PostingSide};
 use domain::money::Money;
 use domain::vat::VatRate;
 use domain::word::word_of;
@@ -28,7 +28,7 @@ pub(crate) struct MoneySummary {
 }
 
 pub(crate) struct SummaryLine {
-    pub(crate) account: Account,
+    pub(crate) account: BookAccount,
     pub(crate) amount: Money,
 }
 
@@ -50,31 +50,31 @@ impl MoneySummary {
 
     /// Lists the accounts of one side that have moved. What was charged or paid is above zero.
     pub(crate) fn lines(&self, side: PostingSide) -> impl Iterator<Item = SummaryLine> {
-        let line = move |&account: &Account| {
+        let line = move |&account: &BookAccount| {
             let rows =
                 self.rows.iter().filter(|row| row.key.side == word_of(&side) && row.key.account == account.name());
             let debit = Money::from_minor(rows.map(|row| row.sums.amount).sum());
             SummaryLine { account, amount: if side == PostingSide::Paid { debit } else { -debit } }
         };
-        Account::VARIANTS.iter().map(line).filter(|line| !line.amount.is_zero())
+        BookAccount::VARIANTS.iter().map(line).filter(|line| !line.amount.is_zero())
     }
 
-    pub(crate) fn total(&self, side: PostingSide, is_counted: impl Fn(Account) -> bool) -> Money {
+    pub(crate) fn total(&self, side: PostingSide, is_counted: impl Fn(BookAccount) -> bool) -> Money {
         self.lines(side).filter(|line| is_counted(line.account)).map(|line| line.amount).sum()
     }
 
     pub(crate) fn net_sales(&self) -> Money {
-        self.total(PostingSide::Charged, Account::is_net_sales)
+        self.total(PostingSide::Charged, BookAccount::is_net_sales)
     }
 
     pub(crate) fn money_taken(&self) -> Money {
-        self.total(PostingSide::Paid, Account::is_money)
+        self.total(PostingSide::Paid, BookAccount::is_money)
     }
 
     /// The highest rate of each tax comes first, and goods without tax last.
     pub(crate) fn taxes(&self) -> Vec<TaxLine<'_>> {
         let mut taxes = Vec::new();
-        for PeriodRow { key, sums } in self.rows.iter().filter(|row| row.key.account == Account::Tax.name()) {
+        for PeriodRow { key, sums } in self.rows.iter().filter(|row| row.key.account == BookAccount::Tax.name()) {
             let turnover = Money::from_minor(sums.base - sums.held);
             let amount = Money::from_minor(-sums.amount);
             taxes.push(TaxLine { name: &key.name, rate: VatRate::from_number(key.rate), turnover, amount });
@@ -86,7 +86,7 @@ impl MoneySummary {
 }
 
 /// Returns the word by which a summary knows this line, such as "paid_gift_cards".
-pub(crate) fn entry_word(side: PostingSide, account: Account) -> String {
+pub(crate) fn entry_word(side: PostingSide, account: BookAccount) -> String {
     format!("{}_{}", word_of(&side), account.name())
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use db::bulk::{self, UpsertSpec};
 use db::writes::Writes;
-use domain::books::{Account, Posting, PostingSide};
+use domain::books::{BookAccount, BookPosting, PostingSide};
 use domain::word::word_of;
 use sea_orm::{DbErr, FromQueryResult, Value};
 
@@ -39,7 +39,7 @@ pub(crate) struct PostingSums {
 #[derive(Debug)]
 struct AccountRow {
     side: PostingSide,
-    account: Account,
+    account: BookAccount,
     name: String,
     rate: i64,
     sums: PostingSums,
@@ -55,9 +55,9 @@ pub(crate) struct DayPostings {
 }
 
 impl DayPostings {
-    pub(super) fn add(&mut self, postings: &[Posting<'_>]) {
+    pub(super) fn add(&mut self, postings: &[BookPosting<'_>]) {
         self.receipts += 1;
-        for &Posting { side, account, amount, tax } in postings {
+        for &BookPosting { side, account, amount, tax } in postings {
             let name = tax.map_or("", |tax| tax.name);
             let rate = tax.map_or(0, |tax| tax.rate.number());
             let is_its_row =

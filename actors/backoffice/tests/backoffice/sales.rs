@@ -150,9 +150,9 @@ async fn each_store_shows_the_day_that_runs_there() {
         today.stores().map(shown).collect::<Vec<_>>()
     };
     // The head office is in Vladivostok: 18:40 in Moscow. The eastern shift goes on after midnight.
-    assert_eq!(seen("2026-12-20T01:40:00+10:00").await, ["S1 2026-12-19 500", "S2 2026-12-19 500"]);
+    assert_eq!(seen("2026-12-20T01:40:00+10:00").await, ["S1 2026-12-19 455", "S2 2026-12-19 455"]);
     shop.apply(&[sold("S1", 2, "2026-12-19T18:45:00+03:00")]).await;
-    assert_eq!(seen("2026-12-20T01:45:00+10:00").await, ["S1 2026-12-19 1000", "S2 2026-12-19 500"]);
+    assert_eq!(seen("2026-12-20T01:45:00+10:00").await, ["S1 2026-12-19 910", "S2 2026-12-19 455"]);
     // Shifts that nobody closed do not keep a day for ever.
     assert_eq!(seen("2026-12-21T09:00:00+10:00").await, ["S1 2026-12-21 0", "S2 2026-12-21 0"]);
     let west = today::last_zone(&shop.database.reader).await.unwrap();

@@ -248,3 +248,4 @@ topic-imports = imported files of items
 word-changed-together = So many changes were made at once
 topic-suppliers = suppliers
 topic-setting-lists = lists of settings, such as label printers
+actions-unknown = not known

@@ -248,3 +248,4 @@ topic-imports = загруженные файлы товаров
 word-changed-together = Столько изменений сделано сразу
 topic-suppliers = поставщики
 topic-setting-lists = списки настроек, например принтеры этикеток
+actions-unknown = неизвестно

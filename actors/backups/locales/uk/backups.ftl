@@ -248,3 +248,4 @@ topic-imports = завантажені файли товарів
 word-changed-together = Стільки змін зроблено одразу
 topic-suppliers = постачальники
 topic-setting-lists = списки налаштувань, як-от принтери етикеток
+actions-unknown = невідомо

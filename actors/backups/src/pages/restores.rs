@@ -56,7 +56,9 @@ pub(super) async fn section(
     for other in OUTCOMES {
         let count = restore.count_actions(reader, other).await?;
         if count > 0 || other != UndoneOutcome::Waiting {
-            let label = format!("{} ({})", l10n.tr(&format!("outcome-{}", other.name())), l10n.count(count));
+            let is_known = restore.is_complete || count > 0 || other != UndoneOutcome::Lost;
+            let count = if is_known { l10n.count(count) } else { l10n.tr("actions-unknown") };
+            let label = format!("{} ({count})", l10n.tr(&format!("outcome-{}", other.name())));
             section.switch.push((label, address(other, ""), other == outcome));
         }
     }

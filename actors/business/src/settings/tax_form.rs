@@ -1,13 +1,13 @@
 //! The editor of tax classes, which the page Taxes and set-up share. It holds what was typed, valid or not.
 
+use domain::expect_that;
 use domain::receipt::PriceVat;
-use domain::require;
 use domain::tax::{NAME_CHARS_MAX, Tax, TaxClass, TaxClassId};
-use domain::validation::{ValidationError, check_text};
+use domain::validation::{ValidationErrors, check_text};
 use domain::validation_error;
 use domain::vat::VatRate;
 use messages::v1::settings::TaxRules;
-use web::forms::FormState;
+use web::forms::{FormError, FormState};
 
 /// A form with more rows than this was not drawn by us. The publisher enforces the real limits.
 const ROWS_MAX: usize = 100;
@@ -106,24 +106,25 @@ impl TaxForm {
     }
 
     /// `base` with the classes and the kind of prices of this editor. Rows that were left empty are dropped.
-    pub(crate) fn read(&self, base: &TaxRules) -> Result<TaxRules, ValidationError> {
+    pub(crate) fn read(&self, base: &TaxRules) -> Result<TaxRules, FormError> {
+        let mut errors = ValidationErrors::default();
         let mut classes: Vec<TaxClass> = Vec::new();
         for (index, row) in self.classes.iter().enumerate() {
-            let taxes = read_taxes(index, &row.taxes)?;
+            let taxes = read_taxes(index, &row.taxes, &mut errors);
             if row.id.is_empty() && row.name.is_empty() && taxes.is_empty() {
                 continue;
             }
             let field = format!("class-{index}-name");
-            check_text(&field, &row.name, NAME_CHARS_MAX)?;
+            errors.note(check_text(&field, &row.name, NAME_CHARS_MAX));
             let is_namesake = |class: &TaxClass| class.name.to_lowercase() == row.name.to_lowercase();
-            require!(!classes.iter().any(is_namesake), field, "bad-name-twice", given = row.name);
+            expect_that!(errors, !classes.iter().any(is_namesake), field, "bad-name-twice", given = row.name);
             let id = if row.id.is_empty() { self.unused_id(base, &classes) } else { TaxClassId(row.id.clone()) };
             classes.push(TaxClass { id, name: row.name.clone(), taxes });
         }
 
-        require!(!classes.is_empty(), "class-0-name", "bad-empty");
+        expect_that!(errors, !classes.is_empty() || !errors.0.is_empty(), "class-0-name", "bad-empty");
         let price_vat = if self.prices_include_tax { PriceVat::Included } else { PriceVat::Added };
-        Ok(TaxRules { classes, price_vat, ..base.clone() })
+        errors.or(TaxRules { classes, price_vat, ..base.clone() }).map_err(FormError::Invalid)
     }
 
     /// An id that differs also from those of the classes which this very change removes.
@@ -144,19 +145,28 @@ fn tax_rows(form: &FormState, class: usize) -> Vec<TaxFormRow> {
     (0..ROWS_MAX).take_while(|index| form.has(&field(*index, "rate"))).map(row).collect()
 }
 
-fn read_taxes(class: usize, rows: &[TaxFormRow]) -> Result<Vec<Tax>, ValidationError> {
+fn read_taxes(class: usize, rows: &[TaxFormRow], errors: &mut ValidationErrors) -> Vec<Tax> {
     let mut taxes: Vec<Tax> = Vec::new();
     for (index, row) in rows.iter().enumerate().filter(|(_, row)| !row.name.is_empty() || !row.rate.is_empty()) {
         let name_field = format!("class-{class}-tax-{index}-name");
         let rate_field = format!("class-{class}-tax-{index}-rate");
-        check_text(&name_field, &row.name, NAME_CHARS_MAX)?;
-        require!(taxes.iter().all(|tax| tax.name != row.name), name_field, "bad-name-twice", given = row.name);
-        require!(!row.rate.is_empty(), rate_field, "bad-rate-missing", name = row.name);
+        errors.note(check_text(&name_field, &row.name, NAME_CHARS_MAX));
+        expect_that!(
+            errors,
+            taxes.iter().all(|tax| tax.name != row.name),
+            name_field,
+            "bad-name-twice",
+            given = row.name
+        );
 
         let digits = row.rate.trim_end_matches('%').trim_end().replace(',', ".");
-        let rate = digits.parse().ok().filter(|rate| *rate != VatRate::None);
-        let rate = rate.ok_or_else(|| validation_error!(rate_field, "bad-tax-rate", given = row.rate))?;
-        taxes.push(Tax { name: row.name.clone(), rate });
+        match digits.parse().ok().filter(|rate| *rate != VatRate::None) {
+            Some(rate) => taxes.push(Tax { name: row.name.clone(), rate }),
+            None if row.rate.is_empty() => {
+                errors.0.push(validation_error!(rate_field, "bad-rate-missing", name = row.name))
+            }
+            None => errors.0.push(validation_error!(rate_field, "bad-tax-rate", given = row.rate)),
+        }
     }
-    Ok(taxes)
+    taxes
 }

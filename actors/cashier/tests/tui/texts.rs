@@ -44,6 +44,8 @@ fn sources(folder: &Path, found: &mut Vec<PathBuf>) {
 fn every_text_is_said_somewhere_and_nothing_is_said_without_a_text() {
     let mut files = Vec::new();
     sources(&root().join("src"), &mut files);
+    // The rows of a shift's report are named where paper finds them too.
+    files.push(root().join("../core/messages/src/v1/document.rs"));
     let code: String = files.iter().map(|file| std::fs::read_to_string(file).unwrap()).collect();
     let known = keys("en");
     // Keys that are made of a code at run time.

@@ -8,7 +8,7 @@
 mod account;
 mod figures;
 
-pub use account::{Account, PostingSide};
+pub use account::{BookAccount, PostingSide};
 pub use figures::SalesFigures;
 
 use crate::money::Money;
@@ -31,7 +31,7 @@ pub struct BookedReceipt<'a> {
 pub struct BookedLine<'a> {
     pub taxed: TaxedLine<'a>,
     /// The line sells nothing, and its money goes to this account.
-    pub held_in: Option<Account>,
+    pub held_in: Option<BookAccount>,
     /// It is at shelf prices.
     pub discount: Money,
     /// It is below zero in the customer's favour.
@@ -40,7 +40,7 @@ pub struct BookedLine<'a> {
 
 #[derive(Clone, Copy, Debug)]
 pub struct BookedPayment {
-    pub account: Account,
+    pub account: BookAccount,
     /// Change is a payment below zero.
     pub amount: Money,
     /// It was charged on top of the amount.
@@ -48,12 +48,12 @@ pub struct BookedPayment {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Posting<'a> {
+pub struct BookPosting<'a> {
     pub side: PostingSide,
-    pub account: Account,
+    pub account: BookAccount,
     /// A debit is above zero, and a credit below.
     pub amount: Money,
-    /// Only a posting to [`Account::Tax`] has one.
+    /// Only a posting to [`BookAccount::Tax`] has one.
     pub tax: Option<TaxBase<'a>>,
 }
 
@@ -72,7 +72,7 @@ pub struct TaxBase<'a> {
 }
 
 impl<'a> BookedLine<'a> {
-    pub fn new(taxed: TaxedLine<'a>, held_in: Option<Account>) -> BookedLine<'a> {
+    pub fn new(taxed: TaxedLine<'a>, held_in: Option<BookAccount>) -> BookedLine<'a> {
         let discount = taxed.off.iter().filter(|off| off.by != OffBy::Rounding).map(|off| off.amount).sum();
         BookedLine { taxed, held_in, discount, rounding: taxed.rounding() }
     }
@@ -96,39 +96,44 @@ impl<'a> BookedLine<'a> {
         }
     }
 
-    fn post(&self, kind: ReceiptKind, prices: PriceVat, postings: &mut Vec<Posting<'a>>) {
+    fn post(&self, kind: ReceiptKind, prices: PriceVat, postings: &mut Vec<BookPosting<'a>>) {
         let mut credit =
             |account, amount| postings.extend(posting(PostingSide::Charged, account, -signed(kind, amount)));
         let net = self.net_amount();
         match (self.held_in, kind) {
             (None, ReceiptKind::Sale) => {
                 let discount = self.discount_without_tax(prices);
-                credit(Account::Sales, net + discount);
-                credit(Account::Discounts, -discount);
+                credit(BookAccount::Sales, net + discount);
+                credit(BookAccount::Discounts, -discount);
             }
-            (None, ReceiptKind::Return) => credit(Account::Returns, net),
+            (None, ReceiptKind::Return) => credit(BookAccount::Returns, net),
             // The tax on a bottle goes back with its deposit.
-            (Some(Account::Bottles), _) => credit(Account::Bottles, net),
+            (Some(BookAccount::Bottles), _) => credit(BookAccount::Bottles, net),
             // The customer can spend all of it, whatever tax is due now.
             (Some(account), _) => {
                 credit(account, net + self.taxed.tax);
-                credit(Account::TaxOnAdvances, -self.taxed.tax);
+                credit(BookAccount::TaxOnAdvances, -self.taxed.tax);
             }
         }
-        credit(Account::Rounding, self.rounding);
+        credit(BookAccount::Rounding, self.rounding);
         self.post_taxes(kind, prices, postings);
     }
 
-    fn post_taxes(&self, kind: ReceiptKind, prices: PriceVat, postings: &mut Vec<Posting<'a>>) {
+    fn post_taxes(&self, kind: ReceiptKind, prices: PriceVat, postings: &mut Vec<BookPosting<'a>>) {
         let TaxedLine { rate, tax, taxes, .. } = self.taxed;
-        if matches!(self.held_in, Some(Account::Deposits | Account::Customers)) && tax.is_zero() {
+        if matches!(self.held_in, Some(BookAccount::Deposits | BookAccount::Customers)) && tax.is_zero() {
             return;
         }
         let base = signed(kind, self.taxed.base(prices));
         let is_held = self.held_in.is_some() && tax.is_zero();
         let mut post = |tax: TaxBase<'a>, amount| {
             let amount = -signed(kind, amount);
-            postings.push(Posting { side: PostingSide::Charged, account: Account::Tax, amount, tax: Some(tax) });
+            postings.push(BookPosting {
+                side: PostingSide::Charged,
+                account: BookAccount::Tax,
+                amount,
+                tax: Some(tax),
+            });
         };
 
         let unnamed = TaxBase { name: "", rate, base, exempt: Money::ZERO, is_held };
@@ -145,14 +150,14 @@ impl<'a> BookedLine<'a> {
 impl BookedReceipt<'_> {
     /// Tells whether it counts as a sale, as in the average sale. The new goods of an even exchange do not.
     pub fn is_sale(&self) -> bool {
-        let is_swap = self.payments.iter().any(|paid| paid.account == Account::Exchange)
-            && self.payments.iter().all(|paid| paid.account == Account::Exchange || paid.amount.is_zero());
+        let is_swap = self.payments.iter().any(|paid| paid.account == BookAccount::Exchange)
+            && self.payments.iter().all(|paid| paid.account == BookAccount::Exchange || paid.amount.is_zero());
         self.kind == ReceiptKind::Sale && !is_swap && self.lines.iter().any(|line| line.held_in.is_none())
     }
 }
 
 /// Returns the postings of each line and each payment. Only those of a tax may be zero.
-pub fn postings<'a>(receipt: &BookedReceipt<'a>) -> Vec<Posting<'a>> {
+pub fn postings<'a>(receipt: &BookedReceipt<'a>) -> Vec<BookPosting<'a>> {
     let kind = receipt.kind;
     let mut postings = Vec::with_capacity(2 * receipt.lines.len() + receipt.payments.len());
     for line in &receipt.lines {
@@ -160,13 +165,13 @@ pub fn postings<'a>(receipt: &BookedReceipt<'a>) -> Vec<Posting<'a>> {
     }
     for paid in &receipt.payments {
         postings.extend(posting(PostingSide::Paid, paid.account, signed(kind, paid.amount + paid.tip)));
-        postings.extend(posting(PostingSide::Charged, Account::Tips, -signed(kind, paid.tip)));
+        postings.extend(posting(PostingSide::Charged, BookAccount::Tips, -signed(kind, paid.tip)));
     }
     postings
 }
 
-fn posting(side: PostingSide, account: Account, amount: Money) -> Option<Posting<'static>> {
-    (!amount.is_zero()).then_some(Posting { side, account, amount, tax: None })
+fn posting(side: PostingSide, account: BookAccount, amount: Money) -> Option<BookPosting<'static>> {
+    (!amount.is_zero()).then_some(BookPosting { side, account, amount, tax: None })
 }
 
 fn signed(kind: ReceiptKind, amount: Money) -> Money {

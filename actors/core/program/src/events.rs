@@ -48,6 +48,8 @@ pub enum EventKind {
     TicketOrderChanged,
     #[strum(serialize = "setting.changed")]
     SettingChanged,
+    #[strum(serialize = "server.restored")]
+    ServerRestored,
 }
 
 impl EventKind {
@@ -142,7 +144,27 @@ struct RetoldEvent {
     event: EncodedEvent,
 }
 
+/// After the loss of a disk nobody knows what was told since the backup, so a receiver has to read everything again.
+#[derive(Serialize)]
+struct ServerRestored {}
+
+impl Event for ServerRestored {
+    const KIND: EventKind = EventKind::ServerRestored;
+
+    fn store(&self) -> Option<&str> {
+        None
+    }
+}
+
 pub(crate) fn take_part_in_restores(context: &NodeContext) {
+    let database = context.database.clone();
+    let events = context.events.clone();
+    context.restore_steps.prepare(REDO, async move || {
+        let transaction = database.begin().await?;
+        events.publish(&transaction, &[ServerRestored {}]).await?;
+        Ok(transaction.commit().await?)
+    });
+
     let database = context.database.clone();
     let events = context.events.clone();
     context.restore_steps.redo(REDO, async move |retold: RetoldEvent| {

@@ -1,9 +1,12 @@
 // Lets people pick things by name where a field holds their codes. See `forms/picker.rs`.
 
 const TYPING_PAUSE_MS = 150;
+const SCAN_PAUSE_MS = 200;
 const ANSWER_DEADLINE_MS = 10000;
 /** A longer list stays text. */
 const VALUES_MAX = 100;
+/** No quantity or price begins with so many digits. */
+const BARCODE = /^\d{8}/;
 
 /** @typedef {{value: string, label: string, note: string}} PickerOption */
 
@@ -257,11 +260,55 @@ function fillIn(input, { value }) {
 async function finishCell(input) {
   const typed = input.value;
   if (typed.trim() === "") return;
+  input.closest("tr")?.setAttribute("data-scanned", typed);
   const others = [...(input.closest("tr")?.querySelectorAll("input") ?? [])].filter(({ type }) => type !== "hidden");
-  (others.find(({ name }) => name.endsWith(".quantity")) ?? others[others.indexOf(input) + 1])?.focus();
+  const next = others.find(({ name }) => name.endsWith(".quantity")) ?? others[others.indexOf(input) + 1];
+  next?.focus();
+  next?.select();
   const options = await fetchOptions(input.dataset.options ?? "", "find", [typed]);
   const isOwn = ownOffers(input).some(({ value }) => value === typed);
   if (options.length === 1 && !isOwn && input.value === typed) fillIn(input, options[0]);
+}
+
+/** A cell had this text before the last run of keys, which a scanner types without a pause. */
+let keptText = "";
+let typedRun = "";
+let lastKeyMs = 0;
+addEventListener("keydown", ({ key, target, timeStamp }) => {
+  if (key.length > 1 || !(target instanceof HTMLInputElement)) return;
+  if (timeStamp - lastKeyMs > SCAN_PAUSE_MS || typedRun === "") {
+    keptText = target.value;
+    typedRun = "";
+  }
+  typedRun += key;
+  lastKeyMs = timeStamp;
+});
+addEventListener("focusin", () => (typedRun = ""));
+
+/**
+ * Leads to the next row. A barcode that was scanned into this cell goes there, or counts one more of the same goods.
+ * @param {HTMLInputElement} input
+ * @returns {void}
+ */
+function finishRow(input) {
+  const row = input.closest("tr");
+  const next = row?.nextElementSibling?.querySelector("input[data-options]");
+  const scanned = typedRun;
+  typedRun = "";
+  if (!row || !(next instanceof HTMLInputElement)) return;
+  if (!BARCODE.test(scanned)) return next.focus();
+
+  const isQuantity = input.name.endsWith(".quantity");
+  const counted = keptText || (isQuantity ? "1" : "");
+  if (scanned === row.dataset.scanned) {
+    input.value = isQuantity && /^\d+$/.test(counted) ? String(Number(counted) + 1) : counted;
+    return input.select();
+  }
+  input.value = counted;
+  const blank = [...(row.parentElement?.querySelectorAll("input") ?? [])].find(({ name, value }) => name === next.name && !value);
+  if (!blank) return;
+  fillIn(blank, { value: scanned, label: "", note: "" });
+  finishCell(blank);
 }
 
 /**
@@ -341,9 +388,8 @@ for (const table of document.querySelectorAll("table")) {
   table.addEventListener("keydown", (event) => {
     if (event.key !== "Enter" || !(event.target instanceof HTMLInputElement)) return;
     event.preventDefault();
-    const next = event.target.closest("tr")?.nextElementSibling?.querySelector("[data-options]");
     if (event.target.dataset.options) finishCell(event.target);
-    else if (next instanceof HTMLInputElement) next.focus();
+    else finishRow(event.target);
   });
   const unnamed = inputs.filter((input) => !input.parentElement?.querySelector("small"));
   if (unnamed.length > 0) showNames(unnamed);

@@ -255,7 +255,8 @@ pub fn read_struct<T: DeserializeOwned>(l10n: &Localizer, fields: &[Field], sent
     serde_json::from_value(values.into()).map_err(|error| HttpError::against_rules(as_sentence(&error.to_string())))
 }
 
-/// Reads what a program has sent by the same rules as a form. A field that it leaves out gets its initial value.
+/// Reads what a program has sent by the same rules as a form. A field that it leaves out gets its initial value,
+/// which for a list is its first choice.
 pub fn read_json(
     l10n: &Localizer,
     fields: &[Field],
@@ -267,7 +268,11 @@ pub fn read_json(
     let mut form_data = FormData::new();
     for field in fields {
         let Some(value) = sent.get(&field.name) else {
-            form_data.extend((!field.value.is_empty()).then(|| (field.name.clone(), field.value.clone())));
+            let initial = match &field.kind {
+                FieldKind::Choice(choices) if field.value.is_empty() => choices.first().map(|first| &first.value),
+                _ => Some(&field.value).filter(|value| !value.is_empty()),
+            };
+            form_data.extend(initial.map(|value| (field.name.clone(), value.clone())));
             continue;
         };
         let has_its_shape = match field.kind {

@@ -10,8 +10,9 @@ use std::collections::BTreeSet;
 use actix_web::web::{Path, Query};
 use askama::Template;
 use domain::ids::StoreId;
+use domain::text::shortened;
 use messages::v1::business::Directory;
-use messages::v1::settings::{self, ReceiptText, TILL_SETTINGS};
+use messages::v1::settings::{QuickKeys, ReceiptText, SettingsSection, TILL_SETTINGS};
 use program::directory::read_business;
 use sea_orm::{DatabaseConnection, DbErr};
 use serde::Deserialize;
@@ -37,7 +38,7 @@ use crate::browse;
 use crate::invalid::InvalidRecord;
 use crate::publisher::edits::{RowEdit, RowVersion};
 use crate::requests::{PutTillSettings, SettingsKey};
-use crate::sections::{SECTIONS, SectionKind, find};
+use crate::sections::{LABEL_CHARS_MAX, SECTIONS, SectionKind, find};
 
 pub const PATH: &str = "/tills/settings";
 pub(super) const LOYALTY: &str = "/tills/settings/loyalty";
@@ -162,7 +163,7 @@ pub async fn for_programs(
     store: Option<&StoreId>,
 ) -> Result<Value, DbErr> {
     let mut value = in_force(reader, kind, store).await?.value;
-    if kind.name == <ReceiptText as settings::SettingsSection>::NAME
+    if kind.name == ReceiptText::NAME
         && let Some(fields) = value.as_object_mut()
     {
         let is_set_up = read_business(reader).await?.business.is_some();
@@ -357,6 +358,7 @@ async fn edited_section(
                 require_known_goods(page, part, &form).await?;
                 part.saved(l10n, &form)?
             }
+            None if open.kind.name == QuickKeys::NAME => checked_quick_keys(page, open, form).await?,
             None => whole_section(l10n, open, form)?,
         })
     };
@@ -382,6 +384,32 @@ fn whole_section(l10n: &Localizer, open: &OpenSection, form: Map<String, Value>)
         value["classes"] = classes.clone();
     }
     Ok(value)
+}
+
+/// Gives a key without a label its item's name. A key that is stored already may name an item that is gone.
+async fn checked_quick_keys(
+    page: &SettingsPage,
+    open: &OpenSection,
+    form: Map<String, Value>,
+) -> Result<Value, HttpError> {
+    let mut form = Value::Object(form);
+    let codes =
+        |section: &Value| Vec::from_iter(forms::rows_of(section, "keys").filter_map(|key| forms::cell(key, "item")));
+    let stored = codes(&open.current.value);
+    let items = browse::with_codes(&page.reader, &codes(&form)).await.map_err(failed)?;
+    let mut refusals = Vec::new();
+    for (number, key) in (1..).zip(form["keys"].as_array_mut().into_iter().flatten()) {
+        let code = forms::cell(key, "item").unwrap_or_default();
+        match items.iter().find(|item| item.code.0 == code) {
+            Some(item) if key["label"] == "" => key["label"] = shortened(&item.name, LABEL_CHARS_MAX).into(),
+            None if !stored.contains(&code) => {
+                let why = page.l10n.tr_with("part-unknown-goods", [("given", sheets::excerpt(&code).into())]);
+                refusals.push(HttpError::about_field(&format!("{number}.item"), &why));
+            }
+            _ => {}
+        }
+    }
+    if refusals.is_empty() { Ok(form) } else { Err(HttpError::of_fields(refusals)) }
 }
 
 /// A misspelt name would match nothing at the till, and nobody would notice.

@@ -21,7 +21,7 @@ const RATES_MAX: usize = 32;
 /// Keys of a till with a large keyboard.
 const QUICK_KEYS_MAX: usize = 100;
 /// Longest label that fits a key, in characters.
-const LABEL_CHARS_MAX: usize = 40;
+pub(crate) const LABEL_CHARS_MAX: usize = 40;
 const BINDINGS_MAX: usize = 200;
 const KEY_CHARS_MAX: usize = 40;
 const ACTION_CHARS_MAX: usize = 64;

@@ -5,7 +5,7 @@ use db::json::to_json;
 use domain::customer_order::{CustomerOrder, CustomerOrderKind, OrderCustomer};
 use domain::loyalty::phone;
 use domain::quantity::Quantity;
-use domain::validation::ValidationErrors;
+use domain::validation::{ValidationError, ValidationErrors};
 use domain::validation_error;
 use domain::{expect_that, mail};
 use serde::Deserialize;
@@ -86,7 +86,11 @@ impl CustomerOrderForm {
         let mut lines = Vec::with_capacity(self.lines.len());
         for (place, row) in (1_usize..).zip(&self.lines) {
             let quantity = cell::optional(&format!("{place}.quantity"), &row.quantity, |text| {
-                let figure = cell::figure(text, decimals)?;
+                let reword = |invalid: ValidationError| match invalid.key {
+                    "bad-amount" => ValidationError { key: "bad-quantity", ..invalid },
+                    _ => invalid,
+                };
+                let figure = cell::figure(text, decimals).map_err(reword)?;
                 Quantity::from_decimal_exact(figure)
                     .ok_or_else(|| validation_error!("", "bad-quantity", given = figure))
             });

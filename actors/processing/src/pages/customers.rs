@@ -191,25 +191,30 @@ pub(super) struct NewCustomerForm {
     prepaid: String,
 }
 
-fn parse_customer(sent: &NewCustomerForm, notation: Notation) -> Result<NewCustomer, ChangeError> {
-    if filled(&sent.phone).is_some_and(|number| !phone::is_dialable(number)) {
-        return Err(ChangeError::Phone);
-    }
+fn parse_customer(sent: &NewCustomerForm, notation: Notation) -> Result<NewCustomer, Vec<ChangeError>> {
+    let mut errors = Vec::new();
+    errors.extend(filled(&sent.phone).filter(|number| !phone::is_dialable(number)).map(|_| ChangeError::Phone));
+    let born = filled(&sent.birthday).map(|text| birthday(text, notation.date_order)).transpose();
+    errors.extend(born.is_err().then_some(ChangeError::Birthday));
+
     let new_wallet = |wallet, asset| CustomerWallet { wallet, asset, limit: 0 };
     let mut wallets = Vec::new();
     if sent.points == "true" {
-        let asset = sent.asset.parse().ok().filter(|asset| *asset > 0);
-        wallets.push(new_wallet(Wallet::Points, asset.ok_or(ChangeError::Asset)?));
+        match sent.asset.parse().ok().filter(|asset| *asset > 0) {
+            Some(asset) => wallets.push(new_wallet(Wallet::Points, asset)),
+            None => errors.push(ChangeError::Asset),
+        }
     }
     if sent.prepaid == "true" {
         wallets.push(new_wallet(Wallet::Prepaid, MONEY_ASSET));
     }
+    if !errors.is_empty() {
+        return Err(errors);
+    }
     Ok(NewCustomer {
         name: sent.name.clone(),
         numbers: filled(&sent.card).into_iter().chain(filled(&sent.phone)).map(str::to_owned).collect(),
-        birthday: filled(&sent.birthday)
-            .map(|text| birthday(text, notation.date_order).or(Err(ChangeError::Birthday)))
-            .transpose()?,
+        birthday: born.unwrap_or_default(),
         brought_by: filled(&sent.brought_by).map(str::to_owned),
         wallets,
     })
@@ -221,7 +226,7 @@ pub(super) async fn add(
 ) -> HttpResult {
     let opened = match parse_customer(&sent, Notation::of(&page.site.directory())) {
         Ok(wanted) => change(&page, Vec::new(), move |root, now| open(root, wanted, now)).await,
-        Err(error) => Err(rule_refusal(&page.l10n, &error)),
+        Err(errors) => Err(HttpError::of_fields(errors.iter().map(|error| rule_refusal(&page.l10n, error)).collect())),
     };
     match opened {
         Ok(owner) => {

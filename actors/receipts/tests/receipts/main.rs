@@ -259,7 +259,10 @@ fn pages_of_a_search_miss_and_repeat_nothing_and_periods_are_compared() {
         ] {
             let csv =
                 admin.page(&format!("/reports/compare/export?from=2026-05-25&to=2026-05-25&format=csv&{query}")).await;
-            assert_eq!(csv.lines().skip(1).collect::<Vec<_>>().join(" "), rows, "{query}");
+            let released =
+                csv.lines().next().expect("a header").split(',').take_while(|name| *name != "net_sales").count();
+            let shown = csv.lines().skip(1).map(|row| Vec::from_iter(row.split(',').take(released)).join(","));
+            assert_eq!(Vec::from_iter(shown).join(" "), rows, "{query}");
         }
         assert!(
             admin.page("/reports/compare?from=2026-05-18&to=2026-05-26").await.contains("4 May 2026 to 12 May 2026")

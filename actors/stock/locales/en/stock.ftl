@@ -431,3 +431,5 @@ word-style = Product, all variants together
 column-matrix-price = One cost price for all, without VAT
 matrix-found = Choose the product
 bad-not-whole = { $item } is counted in whole pieces, not { $given }
+supplier-archive-owed = Its account still stands at { $amount }. Archive it all the same? Its documents and debts stay.
+bad-supplier-archived = “{ $given }” is archived; bring it back first

@@ -431,3 +431,5 @@ word-style = Модель
 column-matrix-price = Одна закупочная цена для всех, без НДС
 matrix-found = Выберите модель
 bad-not-whole = { $item } считается целыми штуками, а не { $given }
+supplier-archive-owed = Остаток по его счёту — { $amount }. Всё равно убрать в архив? Документы и долги останутся.
+bad-supplier-archived = «{ $given }» в архиве; сначала верните его

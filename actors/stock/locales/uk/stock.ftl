@@ -431,3 +431,5 @@ word-style = Модель
 column-matrix-price = Одна закупівельна ціна для всіх, без ПДВ
 matrix-found = Виберіть модель
 bad-not-whole = { $item } рахується цілими штуками, а не { $given }
+supplier-archive-owed = Залишок за його рахунком — { $amount }. Усе одно прибрати до архіву? Документи й борги залишаться.
+bad-supplier-archived = «{ $given }» в архіві; спершу поверніть його

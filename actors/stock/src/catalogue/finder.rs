@@ -3,12 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use chrono::NaiveDate;
+use db::filter::SqlFilter;
 use db::{Executor, QueryExt};
 use domain::barcode::in_store::{InStoreLabel, InStoreRules};
 use domain::barcode::{self, BarcodeContent, ScannedCode};
 use domain::prices::ItemPrices;
 use domain::quantity::{Measure, Quantity};
 use domain::rounding::quantity_for;
+use domain::search::{SearchText, fold};
 use link::datasets::read::{by_keys, scan};
 use messages::v1::catalogue::{BARCODE_RULES, BarcodeRule};
 use messages::v1::promotions::PRICES;
@@ -61,6 +63,9 @@ pub(crate) struct ItemFinder<'a> {
     rules: InStoreRules,
     today: NaiveDate,
 }
+
+/// A typed name is compared with this many items that have its words.
+const NAMESAKES_MAX: usize = 200;
 
 impl<'a> ItemFinder<'a> {
     pub(crate) async fn new(db: &'a dyn Executor, today: NaiveDate) -> Result<ItemFinder<'a>, DbErr> {
@@ -172,8 +177,19 @@ impl<'a> ItemFinder<'a> {
     pub(crate) async fn find_typed(&self, text: &str) -> Result<Option<ItemMatch>, DbErr> {
         match self.find(text).await? {
             None if text.parse::<u32>().is_ok() => Ok(self.by_barcode(plu_key(text)).await?.map(ItemMatch::one)),
+            None => self.by_searched_name(text).await,
             found => Ok(found),
         }
+    }
+
+    /// Finds the only item whose whole name is this text to a search, which ignores accents and hyphens.
+    async fn by_searched_name(&self, text: &str) -> Result<Option<ItemMatch>, DbErr> {
+        let mut filter = SqlFilter::default();
+        filter.sql = filter.has_words("i.search", &SearchText::new(text));
+        let mut found = super::search(self.db, filter, NAMESAKES_MAX).await?;
+        let wanted = fold(text).replace(' ', "");
+        found.retain(|item| fold(&item.name).replace(' ', "") == wanted);
+        Ok(found.pop().filter(|_| found.is_empty()).map(|item| ItemMatch::one(&item.code)))
     }
 
     async fn labelled(&self, text: &str, label: InStoreLabel) -> Result<Option<ItemMatch>, DbErr> {

@@ -46,6 +46,7 @@ pub(super) fn routes() -> Vec<GuardedRoute> {
     let for_chain = [
         post(SUPPLIERS, Some(ManageStock), suppliers::add, "Add a supplier.")
             .documented(|operation| operation.body::<Supplier>()),
+        get(SUPPLIER, Some(ViewStock), suppliers::read, "Read a supplier."),
         put(SUPPLIER, Some(ManageStock), suppliers::replace, "Replace a supplier's details.")
             .documented(|operation| operation.body::<Supplier>()),
         put(OFFERS, Some(ManageStock), suppliers::put_offers, "Set a supplier's articles and prices for some items.")

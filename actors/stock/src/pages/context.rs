@@ -35,7 +35,7 @@ use web::routes::AcceptedRequest;
 use web::routes::api::EmptyObject;
 use web::texts::Localizer;
 
-use super::{MENU, PageResult, StockBackend, StockPageError, costs, error_message, label};
+use super::{MENU, PageResult, StockBackend, StockPageError, costs, label};
 use crate::needs::{self, ItemNeed};
 use crate::ports::Reservations;
 use crate::reports::CostMethod;
@@ -79,7 +79,7 @@ pub(super) struct StockContext {
     pub(super) view: Lenient<ViewQuery>,
     /// The page takes it, with the whole of a refused form.
     flash: RefCell<Flash>,
-    mistake: RefCell<Option<ValidationError>>,
+    errors: RefCell<Vec<ValidationError>>,
 }
 
 impl StockContext {
@@ -90,17 +90,20 @@ impl StockContext {
     ) -> StockContext {
         let principal = page.principal.clone();
         let flash = RefCell::new(Flash::done(page.l10n.find(&format!("done-{}", view.done))));
-        let mistake = RefCell::default();
-        StockContext { principal, l10n: page.l10n, now: page.visited_at(), path, view, flash, mistake, page }
+        let errors = RefCell::default();
+        StockContext { principal, l10n: page.l10n, now: page.visited_at(), path, view, flash, errors, page }
     }
 
     /// Makes the page show a mistake, and the form as it was filled in. Any other error is returned.
     pub(super) fn refuse_form(&self, error: StockPageError, form: FormData) -> Result<(), StockPageError> {
-        let StockPageError::Ledger(StockError::Invalid(invalid)) = error else { return Err(error) };
-        let invalid = self.told(invalid);
-        let refusal = web::forms::refusal(&self.l10n, error_message(&self.l10n, &invalid), &invalid);
-        self.flash.replace(Flash::refused(refusal, form));
-        self.mistake.replace(Some(invalid));
+        let errors = match error {
+            StockPageError::Ledger(StockError::Invalid(invalid)) => vec![invalid],
+            StockPageError::Fields(errors) => errors,
+            other => return Err(other),
+        };
+        let errors = Vec::from_iter(errors.into_iter().map(|invalid| self.told(invalid)));
+        self.show(Flash::refused(super::layer::refuse_fields(&self.l10n, &errors), form));
+        self.errors.replace(errors);
         Ok(())
     }
 
@@ -140,8 +143,12 @@ impl StockContext {
     }
 
     /// Returns why the form was refused.
-    pub(super) fn mistake(&self) -> Option<ValidationError> {
-        self.mistake.borrow().clone()
+    pub(super) fn errors(&self) -> Vec<ValidationError> {
+        self.errors.borrow().clone()
+    }
+
+    pub(super) fn show(&self, flash: Flash) {
+        self.flash.replace(flash);
     }
 
     /// Lists an accepted form as lost after a restore.

@@ -208,7 +208,7 @@ fn entry_section(context: &StockContext, account: &SupplierAccount, statement: &
             .optional()
             .help(context.tr("debts-pay-by-help")),
     ];
-    if context.mistake().is_some_and(|mistake| QUESTIONS.contains(&mistake.key)) {
+    if context.errors().iter().any(|invalid| QUESTIONS.contains(&invalid.key)) {
         fields.insert(2, context.field("is_amount_right", FieldKind::Flag));
     }
     let form = Form::post("", context.current_address(), vec![button("enter", context.tr("save"))]);

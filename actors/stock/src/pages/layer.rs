@@ -8,6 +8,7 @@ use actix_web::dev::{Payload, ServiceRequest, ServiceResponse};
 use actix_web::middleware::{Next, from_fn};
 use actix_web::{Error, HttpMessage, HttpRequest, HttpResponse, ResponseError, Route};
 use domain::stock::document::LINES_MAX;
+use domain::validation::ValidationError;
 use web::body::{BodyFormat, BufferedBody, JsonLimits, RequestBodyError};
 use web::http_error::HttpError;
 use web::openapi::operation::OperationPart;
@@ -33,6 +34,8 @@ const DOCUMENT_LIMITS: JsonLimits = JsonLimits { containers: LINES_MAX + 1_000, 
 #[derive(Debug)]
 pub(super) enum StockPageError {
     Ledger(StockError),
+    /// Several fields of a form are wrong.
+    Fields(Vec<ValidationError>),
     Refused(HttpError),
 }
 
@@ -48,10 +51,17 @@ impl From<HttpError> for StockPageError {
     }
 }
 
+pub(super) fn refuse_fields(l10n: &Localizer, errors: &[ValidationError]) -> HttpError {
+    HttpError::of_fields(
+        errors.iter().map(|invalid| web::forms::refusal(l10n, error_message(l10n, invalid), invalid)).collect(),
+    )
+}
+
 impl fmt::Display for StockPageError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             StockPageError::Ledger(error) => error.fmt(f),
+            StockPageError::Fields(errors) => write!(f, "{} fields are wrong", errors.len()),
             StockPageError::Refused(refusal) => refusal.fmt(f),
         }
     }
@@ -72,6 +82,7 @@ impl StockPageError {
             StockPageError::Ledger(StockError::Invalid(invalid)) => {
                 HttpError::against_rules(error_message(l10n, invalid))
             }
+            StockPageError::Fields(errors) => refuse_fields(l10n, errors),
             StockPageError::Ledger(StockError::Unknown) => HttpError::no_such_page(),
             StockPageError::Ledger(StockError::Database(error)) => HttpError::internal(error),
             StockPageError::Refused(refusal) => refusal.clone(),

@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 
 use actix_web::web::Query;
+use domain::money::Money;
+use domain::validation::ValidationErrors;
 use serde::Deserialize;
 use sheets::cell;
 use web::address::with_query;
@@ -13,9 +15,10 @@ use web::page::Page;
 use web::page_layout::{Section, redirect};
 use web::report::ReportBuilder;
 
+use super::StockPageError;
 use super::context::{StockContext, ViewQuery};
 use super::{PageResult, SUPPLIERS, StockBackend, debts, offers};
-use crate::StockError;
+use crate::rights::ViewDebts;
 use crate::rights::{ManageStock, ViewStock};
 use crate::suppliers::Supplier;
 
@@ -103,7 +106,10 @@ async fn draw(context: &StockContext, query: &SupplierQuery) -> PageResult {
         let mut documents = super::listing::of_supplier(context, &supplier.id, &suppliers).await?;
         documents.links.extend(context.page.link("debts-account", debts::address(&supplier.id)));
         let mut sections = vec![documents, offers::of_supplier(context, &supplier.id).await?];
-        sections.extend(may_manage.then(|| supplier_section(context, Some(supplier))));
+        if may_manage {
+            let owed = crate::debts::reading::balances(context.db(), context.today()).await?.remove(&supplier.id);
+            sections.push(supplier_section(context, Some(supplier), owed.filter(|_| context.principal.may(ViewDebts))));
+        }
         let archived = supplier.is_archived.then(|| format!("{} · {}", supplier.name, context.tr("record-archived")));
         return context.render(archived.unwrap_or_else(|| supplier.name.clone()), SUPPLIERS, sections);
     }
@@ -123,13 +129,19 @@ async fn draw(context: &StockContext, query: &SupplierQuery) -> PageResult {
 
     let mut sections = vec![list.files(&address(query.archived))];
     if may_manage {
-        sections.push(supplier_section(context, None));
+        sections.push(supplier_section(context, None, None));
         sections.push(warehouse_section(context));
     }
     context.render(context.tr("tab-suppliers"), SUPPLIERS, sections)
 }
 
-fn supplier_section(context: &StockContext, edited: Option<&Supplier>) -> Section {
+fn supplier_section(context: &StockContext, edited: Option<&Supplier>, owed: Option<Money>) -> Section {
+    let mut section = Section::new(context.tr(if edited.is_some() { "edit" } else { "new-supplier" }));
+    section.forms.push(supplier_form(context, edited, owed));
+    section
+}
+
+fn supplier_form(context: &StockContext, edited: Option<&Supplier>, owed: Option<Money>) -> Form {
     let supplier = edited.cloned().unwrap_or_default();
     let payment_days = supplier.payment_days.map(|days| days.to_string()).unwrap_or_default();
     let fields = vec![
@@ -146,19 +158,22 @@ fn supplier_section(context: &StockContext, edited: Option<&Supplier>) -> Sectio
         context.field("interval_days", FieldKind::Whole).with(supplier.interval_days.to_string()),
     ];
 
-    let mut section = Section::new(context.tr(if edited.is_some() { "edit" } else { "new-supplier" }));
     let mut buttons = vec![button("supplier", context.tr("save"))];
     buttons.extend(edited.map(|supplier| {
         if supplier.is_archived {
             button("unarchive", context.tr("record-unarchive"))
         } else {
-            button("archive", context.tr("record-archive"))
+            let archive = button("archive", context.tr("record-archive"));
+            let Some(owed) = owed else { return archive };
+            archive.asks(context.l10n.tr_with("supplier-archive-owed", [("amount", context.page.amount(owed).into())]))
         }
     }));
     let form = Form::post("", context.current_address(), buttons);
-    let form = if edited.is_some() { form } else { form.main_action(context.tr("new-supplier")) };
-    section.forms.push(form.fields(fields));
-    section
+    if edited.is_some() {
+        form.fields(fields).guarded()
+    } else {
+        form.fields(fields).main_action(context.tr("new-supplier"))
+    }
 }
 
 fn warehouse_section(context: &StockContext) -> Section {
@@ -175,17 +190,24 @@ pub(super) async fn act(
     FormBody(form): FormBody<Lenient<SupplierForm>>,
 ) -> PageResult {
     let context = &StockContext::new(page.erase_right(), SUPPLIERS, view);
+    if let Ok(stored) = crate::suppliers::get(context.db(), &query.id).await
+        && form.action == SupplierAction::Supplier
+        && let Some(stale) = supplier_form(context, Some(&stored), None).stale(&context.l10n, &form.pairs)
+    {
+        context.show(stale);
+        return draw(context, &query).await;
+    }
     match save(context, &query, &form).await {
         Ok(next) => Ok(redirect(&next)),
         Err(error) => {
-            context.refuse_form(error.into(), form.pairs)?;
+            context.refuse_form(error, form.pairs)?;
             draw(context, &query).await
         }
     }
 }
 
 /// Returns the address to go on to.
-async fn save(context: &StockContext, query: &SupplierQuery, form: &SupplierForm) -> Result<String, StockError> {
+async fn save(context: &StockContext, query: &SupplierQuery, form: &SupplierForm) -> PageResult<String> {
     if form.action == SupplierAction::Warehouse {
         context.visitors_stock().add_warehouse(&form.warehouse).await?;
     } else if form.action != SupplierAction::Supplier {
@@ -194,8 +216,8 @@ async fn save(context: &StockContext, query: &SupplierQuery, form: &SupplierForm
         context.visitors_stock().put_supplier(Supplier { is_archived, ..stored }).await?;
     } else {
         let stored = crate::suppliers::get(context.db(), &query.id).await;
-        let days =
-            |name, text| cell::optional(name, text, |text| cell::whole(text, u32::MAX)).map(Option::unwrap_or_default);
+        let mut errors = ValidationErrors::default();
+        let mut days = |name, text| errors.note(cell::optional(name, text, |text| cell::whole(text, u32::MAX)));
         let supplier = Supplier {
             id: query.id.clone(),
             name: form.name.clone(),
@@ -203,11 +225,13 @@ async fn save(context: &StockContext, query: &SupplierQuery, form: &SupplierForm
             contact: form.contact.clone(),
             email: form.email.clone(),
             address: form.address.clone(),
-            payment_days: cell::optional("payment_days", &form.payment_days, |text| cell::whole(text, u32::MAX))?,
-            lead_days: days("lead_days", &form.lead_days)?,
-            interval_days: days("interval_days", &form.interval_days)?,
+            payment_days: days("payment_days", &form.payment_days),
+            lead_days: days("lead_days", &form.lead_days).unwrap_or_default(),
+            interval_days: days("interval_days", &form.interval_days).unwrap_or_default(),
             is_archived: stored.is_ok_and(|stored| stored.is_archived),
         };
+        supplier.check_fields(&mut errors);
+        errors.or(()).map_err(StockPageError::Fields)?;
         context.visitors_stock().put_supplier(supplier).await?;
     }
     Ok(with_query(SUPPLIERS, [("done", "saved")]))

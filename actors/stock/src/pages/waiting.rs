@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use actix_web::web::Query;
 use db::json::to_json;
 use domain::money::Price;
+use domain::validation::ValidationErrors;
 use domain::validation::check_count;
 use domain::validation_error;
 use serde::Deserialize;
@@ -22,7 +23,9 @@ use web::report::ReportBuilder;
 use super::context::parse_day;
 use super::cut_off::StorePage;
 use super::editor::{LineRow, TypedLineReader};
-use super::{STOCK, WAITING, error_message, label};
+use super::layer::refuse_fields;
+use super::{PageResult, StockPageError};
+use super::{STOCK, WAITING, label};
 use crate::StockError;
 use crate::catalogue::NamesByCode;
 use crate::rights::{HandleGoods, ViewQuantities, ViewStock};
@@ -150,21 +153,20 @@ pub(super) async fn act(
     let page = admit(page)?;
     let done = match form.action.as_str() {
         "enter" => enter(&page, &form).await.map(|()| "waiting"),
-        "delete" => page.delete_delivery(&form.delivery).await.map(|()| "waiting-deleted"),
-        _ => Err(StockError::Unknown),
+        "delete" => page.delete_delivery(&form.delivery).await.map(|()| "waiting-deleted").map_err(Into::into),
+        _ => Err(StockError::Unknown.into()),
     };
-    match done {
-        Ok(done) => Ok(redirect(&with_query(WAITING, [("done", done)]))),
-        Err(StockError::Invalid(invalid)) => {
-            let refusal = web::forms::refusal(&page.l10n, error_message(&page.l10n, &invalid), &invalid);
-            draw(&page, Flash::refused(refusal, form.pairs)).await
-        }
-        Err(StockError::Unknown) => Err(HttpError::no_such_page()),
-        Err(StockError::Database(error)) => Err(HttpError::internal(error)),
-    }
+    let errors = match done {
+        Ok(done) => return Ok(redirect(&with_query(WAITING, [("done", done)]))),
+        Err(StockPageError::Fields(errors)) => errors,
+        Err(StockPageError::Ledger(StockError::Invalid(invalid))) => vec![invalid],
+        Err(StockPageError::Ledger(StockError::Unknown)) => return Err(HttpError::no_such_page()),
+        Err(other) => return Err(HttpError::internal(other)),
+    };
+    draw(&page, Flash::refused(refuse_fields(&page.l10n, &errors), form.pairs)).await
 }
 
-async fn enter(page: &StorePage, form: &Lenient<WaitingDeliveryForm>) -> Result<(), StockError> {
+async fn enter(page: &StorePage, form: &Lenient<WaitingDeliveryForm>) -> PageResult<()> {
     let db = page.db();
     if !copy::lists(db).await?.suppliers.contains_key(&form.supplier) {
         return Err(validation_error!("supplier", "bad-empty").into());
@@ -173,7 +175,9 @@ async fn enter(page: &StorePage, form: &Lenient<WaitingDeliveryForm>) -> Result<
     page.stock.index_catalogue().await?;
     let at = page.stock.clock.of_store(page.store.as_str()).now();
     let reader = TypedLineReader::new(db, at.date_naive(), page.l10n.decimal_mark()).await?;
-    let mut lines = reader.read(&Vec::from_iter(&form.lines)).await?;
+    let mut errors = ValidationErrors::default();
+    let mut lines = reader.read(&Vec::from_iter(&form.lines), &mut errors).await?;
+    errors.or(()).map_err(StockPageError::Fields)?;
 
     let names = NamesByCode::of(db, lines.iter().map(|line| line.item.as_str()).collect()).await?;
     for (number, line) in (1_usize..).zip(&mut lines) {
@@ -198,5 +202,5 @@ async fn enter(page: &StorePage, form: &Lenient<WaitingDeliveryForm>) -> Result<
         invoice_day: parse_day("invoice_day", &form.invoice_day)?,
         lines,
     };
-    page.keep_delivery(&delivery).await
+    Ok(page.keep_delivery(&delivery).await?)
 }

@@ -9,7 +9,7 @@ use crate::word::word_of;
 /// A summary lists them in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, VariantArray)]
 #[serde(rename_all = "snake_case")]
-pub enum Account {
+pub enum BookAccount {
     /// It has goods and services before their discounts, without tax.
     Sales,
     Discounts,
@@ -47,39 +47,39 @@ pub enum PostingSide {
     Paid,
 }
 
-impl Account {
+impl BookAccount {
     pub fn name(self) -> &'static str {
         word_of(&self)
     }
 
-    pub fn of_wallet(wallet: Wallet) -> Account {
+    pub fn of_wallet(wallet: Wallet) -> BookAccount {
         match wallet {
-            Wallet::Gift => Account::GiftCards,
-            Wallet::Prepaid => Account::Prepaid,
-            Wallet::Credit => Account::Customers,
-            Wallet::Points | Wallet::Stamps => Account::Points,
+            Wallet::Gift => BookAccount::GiftCards,
+            Wallet::Prepaid => BookAccount::Prepaid,
+            Wallet::Credit => BookAccount::Customers,
+            Wallet::Points | Wallet::Stamps => BookAccount::Points,
         }
     }
 
-    pub fn of_tender(tender: TenderKind) -> Account {
+    pub fn of_tender(tender: TenderKind) -> BookAccount {
         match tender {
-            TenderKind::Cash => Account::Cash,
-            TenderKind::Card => Account::Card,
-            TenderKind::Qr => Account::Qr,
-            TenderKind::Gift => Account::GiftCards,
-            TenderKind::Prepaid => Account::Prepaid,
-            TenderKind::Credit => Account::Customers,
-            TenderKind::Points => Account::Points,
-            TenderKind::Exchange => Account::Exchange,
+            TenderKind::Cash => BookAccount::Cash,
+            TenderKind::Card => BookAccount::Card,
+            TenderKind::Qr => BookAccount::Qr,
+            TenderKind::Gift => BookAccount::GiftCards,
+            TenderKind::Prepaid => BookAccount::Prepaid,
+            TenderKind::Credit => BookAccount::Customers,
+            TenderKind::Points => BookAccount::Points,
+            TenderKind::Exchange => BookAccount::Exchange,
         }
     }
 
     /// Tells whether a payment to it brings in money now.
     pub fn is_money(self) -> bool {
-        matches!(self, Account::Card | Account::Cash | Account::Qr | Account::Online)
+        matches!(self, BookAccount::Card | BookAccount::Cash | BookAccount::Qr | BookAccount::Online)
     }
 
     pub fn is_net_sales(self) -> bool {
-        matches!(self, Account::Sales | Account::Discounts | Account::Returns)
+        matches!(self, BookAccount::Sales | BookAccount::Discounts | BookAccount::Returns)
     }
 }

@@ -4,7 +4,7 @@ use std::ops::AddAssign;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Account, Posting};
+use super::{BookAccount, BookPosting};
 use crate::money::Money;
 use crate::vat::VatRate;
 
@@ -23,17 +23,17 @@ pub struct SalesFigures {
 }
 
 impl SalesFigures {
-    pub fn of(postings: &[Posting<'_>]) -> SalesFigures {
+    pub fn of(postings: &[BookPosting<'_>]) -> SalesFigures {
         let mut figures = SalesFigures::default();
-        for &Posting { account, amount, tax, .. } in postings {
+        for &BookPosting { account, amount, tax, .. } in postings {
             if account.is_net_sales() {
                 figures.net_sales -= amount;
             }
             match account {
-                Account::Discounts => figures.discounts += amount,
-                Account::Returns => figures.returns += amount,
-                Account::Tax | Account::TaxOnAdvances => figures.tax -= amount,
-                Account::Rounding => figures.rounding -= amount,
+                BookAccount::Discounts => figures.discounts += amount,
+                BookAccount::Returns => figures.returns += amount,
+                BookAccount::Tax | BookAccount::TaxOnAdvances => figures.tax -= amount,
+                BookAccount::Rounding => figures.rounding -= amount,
                 _ => {}
             }
             if let Some(untaxed) = tax.filter(|tax| tax.rate == VatRate::None && !tax.is_held) {

@@ -109,6 +109,11 @@ pub fn same(one: &str, other: &str) -> bool {
     }
 }
 
+/// Returns the digits that all forms of a phone end in: those after its country's code and its trunk prefix.
+pub fn national_digits(number: &str) -> Option<String> {
+    Phone::read(&dialled_digits(number)?).map(|phone| phone.national.to_owned())
+}
+
 /// A key for indexes: numbers that are the [`same`] have the same ending. `None` for a text without [`digits`].
 pub fn ending(number: &str) -> Option<u32> {
     let digits = digits(number)?;

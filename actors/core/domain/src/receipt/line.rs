@@ -6,7 +6,7 @@ use super::account::AccountLoad;
 use super::fiscal::{FiscalTraits, SalePermit};
 use super::off::{Deduction, OffBy};
 use super::{CheckPrice, ReceiptEvent};
-use crate::books::Account;
+use crate::books::BookAccount;
 use crate::claims::ClaimKind;
 use crate::customer_order::CollectedLine;
 use crate::hours::Hours;
@@ -156,11 +156,13 @@ impl LineTraits {
     }
 
     /// Returns the account that gets the line's money, unless the line sells something.
-    pub fn held_in(&self) -> Option<Account> {
+    pub fn held_in(&self) -> Option<BookAccount> {
         match &self.load {
-            Some(load) => Some(Account::of_wallet(load.wallet)),
-            None if self.is_advance => Some(Account::Deposits),
-            None => (self.deposit_of.is_some() || self.buy_back || self.facts.is_deposit).then_some(Account::Bottles),
+            Some(load) => Some(BookAccount::of_wallet(load.wallet)),
+            None if self.is_advance => Some(BookAccount::Deposits),
+            None => {
+                (self.deposit_of.is_some() || self.buy_back || self.facts.is_deposit).then_some(BookAccount::Bottles)
+            }
         }
     }
 

@@ -107,6 +107,11 @@ impl RecordList {
         if logged.action == "changed" && before[ARCHIVED] != after[ARCHIVED] {
             logged.action = if after[ARCHIVED] == true { "archived" } else { "unarchived" };
         }
+        // People know a record by its title, if it has one beside its name.
+        let title = if after.is_null() { &before["title"] } else { &after["title"] };
+        let names = [title.as_str().unwrap_or_default(), &logged.name, &state.id];
+        let name = names.into_iter().find(|name| !name.is_empty()).unwrap_or_default().to_owned();
+        logged.name = name;
         let event = SettingChanged { list: self.name, id: &state.id, name: &logged.name, action: logged.action };
         events.publish(transaction, &[event]).await?;
 

@@ -74,7 +74,8 @@ fn voids_and_comps_reach_the_head_office_and_what_was_made_leaves_stock() {
             "2026-06-01,S1,1,,2026-06-01 12:03:00,order_comp,1,Waiter 1,,Burger,1,10.00,",
         ];
         assert_report(cafe, "voids", &voids).await;
-        let cashiers = ["1,Waiter 1,1,5.50,10.00,0.00,2,21.50,0", "0,Waiter 0,0,0.00,0.00,0.00,1,5.00,0"];
+        let cashiers =
+            ["1,Waiter 1,1,5.50,10.00,0.00,2,21.50,0,5.00,10.00", "0,Waiter 0,0,0.00,0.00,0.00,1,5.00,0,0.00,0.00"];
         assert_report(cafe, "cashiers", &cashiers).await;
         let losses = ["Waiter 1,2,0,0.00,11.50,10.00,0.00,0.00,0.00", "Waiter 0,1,1,5.00,0.00,0.00,0.00,0.00,0.00"];
         assert_report(cafe, "restaurant_losses", &losses).await;

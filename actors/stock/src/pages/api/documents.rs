@@ -141,6 +141,14 @@ pub(super) async fn enter(
     for id in [document.basis, document.replaces].into_iter().filter(|id| *id != 0) {
         visible(context, id).await?;
     }
+    // What follows from an earlier document is no new business with its supplier.
+    let is_new_business = document.basis == 0 && document.replaces == 0;
+    if let Some(supplier) = crate::suppliers::of_document(context.db(), &document).await?
+        && supplier.is_archived
+        && is_new_business
+    {
+        return Err(validation_error!("supplier", "bad-supplier-archived", given = supplier.name).into());
+    }
     items::convert_lines(context.db(), &mut document, context.today()).await?;
     let entered = context.stock().once(&key, async |change| match document.state {
         DocumentState::Posted => Ok(change.enter(who, document, None).await?.id),

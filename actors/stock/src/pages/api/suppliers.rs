@@ -127,6 +127,15 @@ pub(super) async fn list(
     Ok(json_response(&SupplierList { suppliers: suppliers::all(context.db()).await?.into_values().collect() }))
 }
 
+pub(super) async fn read(
+    page: Page<ViewStock, StockBackend>,
+    view: Query<Lenient<ViewQuery>>,
+    id: Path<String>,
+) -> PageResult<JsonResponse<Supplier>> {
+    let context = &StockContext::new(page.erase_right(), SUPPLIERS, view);
+    Ok(json_response(&suppliers::get(context.db(), &id).await?))
+}
+
 pub(super) async fn add(
     page: Page<ManageStock, StockBackend>,
     view: Query<Lenient<ViewQuery>>,

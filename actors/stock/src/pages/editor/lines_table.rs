@@ -188,7 +188,7 @@ pub(super) fn render(
     let mut filled = typed.unwrap_or_else(|| saved.iter().collect());
     filled.extend([&empty; EMPTY_ROWS]);
 
-    let mistake = context.mistake();
+    let errors = context.errors();
     let mut drawn = Vec::with_capacity(filled.len());
     for (number, row) in (1_usize..).zip(filled) {
         let is_its_line = |(saved, _): &(&LineRow, &LineView)| saved.index == row.index && saved.item == row.item;
@@ -201,8 +201,8 @@ pub(super) fn render(
             if let Some(text) = row.text(column.name).filter(|_| column.is_input) {
                 cell.text.clone_from(text);
             }
-            let own = mistake.as_ref().filter(|mistake| mistake.field == format!("{number}.{}", column.name));
-            cell.error = own.map(|mistake| as_sentence(&explain(&context.l10n, mistake)));
+            let own = errors.iter().find(|invalid| invalid.field == format!("{number}.{}", column.name));
+            cell.error = own.map(|invalid| as_sentence(&explain(&context.l10n, invalid)));
             cell
         };
         drawn.push(EditorRow { index: row.index.clone(), cells: columns.iter().map(cell).collect() });

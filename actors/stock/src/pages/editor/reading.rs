@@ -7,7 +7,7 @@ use db::Executor;
 use domain::item::variant::VARIANTS_MAX;
 use domain::quantity::Quantity;
 use domain::stock::document::{DocumentLine, LandedCharge, StockDocument, StockDocumentKind};
-use domain::validation::{ValidationError, check_count};
+use domain::validation::{ValidationErrors, check_count};
 use domain::validation_error;
 use sea_orm::DbErr;
 use sheets::{DecimalMark, cell};
@@ -18,6 +18,7 @@ use crate::catalogue::{self, ItemFinder, ItemMatch};
 use crate::documents::items::NamedGoods;
 use crate::pages::context::{StockContext, parse_day, parse_quantity};
 use crate::pages::listing::from_word;
+use crate::pages::{PageResult, StockPageError};
 use crate::rules::document::{check_line, exact_sum};
 use crate::{StockError, scans};
 
@@ -43,45 +44,53 @@ impl<'a> TypedLineReader<'a> {
         Ok(TypedLineReader { db, finder: ItemFinder::new(db, today).await?, decimals })
     }
 
-    /// A mistake names the number of its row.
-    pub(in crate::pages) async fn read(&self, rows: &[&LineRow]) -> Result<Vec<DocumentLine>, StockError> {
+    /// An error names the number of its row. The lines are of no use if there is one.
+    pub(in crate::pages) async fn read(
+        &self,
+        rows: &[&LineRow],
+        errors: &mut ValidationErrors,
+    ) -> Result<Vec<DocumentLine>, DbErr> {
         let mut lines = Vec::new();
         for (number, row) in (1_usize..).zip(rows) {
-            match self.read_row(row).await {
-                Ok(line) => lines.push(line),
-                Err(StockError::Invalid(invalid)) => return Err(invalid.within(&number.to_string(), ".").into()),
-                Err(other) => return Err(other),
-            }
+            let mut of_row = ValidationErrors::default();
+            lines.push(self.read_row(row, &mut of_row).await?);
+            errors.0.extend(of_row.0.into_iter().map(|invalid| invalid.within(&number.to_string(), ".")));
         }
         Ok(lines)
     }
 
-    async fn read_row(&self, row: &LineRow) -> Result<DocumentLine, StockError> {
+    async fn read_row(&self, row: &LineRow, errors: &mut ValidationErrors) -> Result<DocumentLine, DbErr> {
         let LineRow { item: name, quantity, expected, damaged, price, vat_rate, expires, .. } = row;
         let found = self.finder.find_typed(name).await?.unwrap_or_else(|| ItemMatch::one(name));
         let goods = NamedGoods::read(self.db, name, found).await?;
         let read_quantity = |field, text| parse_quantity(field, text, self.decimals, goods.unit);
-        let quantity = match read_quantity("quantity", quantity)? {
-            Some(quantity) => quantity,
-            None if goods.has_quantity() => Quantity::ONE,
-            None => return Err(validation_error!("quantity", "bad-empty").into()),
-        };
+        let quantity = read_quantity("quantity", quantity).and_then(|typed| {
+            typed
+                .or(goods.has_quantity().then_some(Quantity::ONE))
+                .ok_or_else(|| validation_error!("quantity", "bad-empty"))
+        });
+        let quantity = errors.note(quantity);
 
-        Ok(goods.convert(DocumentLine {
-            damaged: read_quantity("damaged", damaged)?.unwrap_or_default(),
-            expected: read_quantity("expected", expected)?,
-            price: cell::optional("price", price, |text| cell::price(text, self.decimals))?,
-            vat: cell::optional("vat_rate", vat_rate, cell::vat)?,
-            expires: parse_day("expires", expires)?,
+        let line = DocumentLine {
+            damaged: errors.note(read_quantity("damaged", damaged)).unwrap_or_default(),
+            expected: errors.note(read_quantity("expected", expected)),
+            price: errors.note(cell::optional("price", price, |text| cell::price(text, self.decimals))),
+            vat: errors.note(cell::optional("vat_rate", vat_rate, cell::vat)),
+            expires: errors.note(parse_day("expires", expires)),
             ..DocumentLine::new(name, quantity)
-        })?)
+        };
+        Ok(if errors.0.is_empty() { errors.note(goods.convert(line)) } else { line })
     }
 }
 
-async fn read_lines(context: &StockContext, rows: Vec<&LineRow>) -> Result<Vec<TypedLine>, StockError> {
+async fn read_lines(
+    context: &StockContext,
+    rows: Vec<&LineRow>,
+    errors: &mut ValidationErrors,
+) -> Result<Vec<TypedLine>, StockError> {
     check_count("lines", rows.len(), ROWS_SHOWN * 10)?;
     let reader = TypedLineReader::new(context.db(), context.today(), context.decimals()).await?;
-    let lines = reader.read(&rows).await?.into_iter().zip(rows);
+    let lines = reader.read(&rows, errors).await?.into_iter().zip(rows);
     Ok(lines.map(|(line, row)| TypedLine { line, index: row.index.parse().ok() }).collect())
 }
 
@@ -151,18 +160,18 @@ fn read_invoice(
     context: &StockContext,
     form: &StockDraftForm,
     draft: &mut StockDocument,
-) -> Result<(), ValidationError> {
+    errors: &mut ValidationErrors,
+) {
     let money = |field, text| cell::optional(field, text, |text| cell::money(text, context.decimals()));
-    draft.invoice_day = parse_day("invoice_day", &form.invoice_day)?;
-    draft.pay_by = parse_day("pay_by", &form.pay_by)?;
+    draft.invoice_day = errors.note(parse_day("invoice_day", &form.invoice_day));
+    draft.pay_by = errors.note(parse_day("pay_by", &form.pay_by));
     if !context.sees_costs() {
-        return Ok(());
+        return;
     }
-    draft.invoice_total = money("invoice_total", &form.invoice_total)?;
-    let vat = cell::optional("charge_vat", &form.charge_vat, cell::vat)?;
+    draft.invoice_total = errors.note(money("invoice_total", &form.invoice_total));
+    let vat = errors.note(cell::optional("charge_vat", &form.charge_vat, cell::vat));
     let spread = from_word(&form.spread).unwrap_or_default();
-    draft.charge = money("charge", &form.charge)?.map(|amount| LandedCharge { amount, vat, spread });
-    Ok(())
+    draft.charge = errors.note(money("charge", &form.charge)).map(|amount| LandedCharge { amount, vat, spread });
 }
 
 /// The form's lines replace the page of the draft's lines that begins at the index `from`.
@@ -171,11 +180,12 @@ pub(in crate::pages) async fn read(
     form: &StockDraftForm,
     mut draft: StockDocument,
     from: usize,
-) -> Result<StockDocument, StockError> {
+) -> PageResult<StockDocument> {
+    let mut errors = ValidationErrors::default();
     let kind = draft.kind;
     draft.version = form.version()?;
     if form.at != moment_text(context, &draft) {
-        draft.at = context.moment(&draft.store, "at", &form.at)?;
+        draft.at = errors.note(context.moment(&draft.store, "at", &form.at));
         // Typed counts take the new time; scanned ones know their own.
         for line in draft.lines.iter_mut().filter(|line| line.scans == 0) {
             line.counted_ms = None;
@@ -186,15 +196,16 @@ pub(in crate::pages) async fn read(
         draft.party = [form.supplier.as_str(), &form.to_store, &form.to_place].concat();
     }
     draft.reference = form.reference.clone();
-    read_invoice(context, form, &mut draft)?;
+    read_invoice(context, form, &mut draft, &mut errors);
     draft.place = form.place.clone();
     draft.note = form.note.clone();
-    draft.due = parse_day("due", &form.due)?;
+    draft.due = errors.note(parse_day("due", &form.due));
     draft.is_full = form.is_full;
     draft.reason = from_word(&form.reason).unwrap_or_default();
 
     let page = from..draft.lines.len().min(from + ROWS_SHOWN);
-    let typed = read_lines(context, form.rows()).await?;
+    let typed = read_lines(context, form.rows(), &mut errors).await?;
+    errors.or(()).map_err(StockPageError::Fields)?;
     let old = page.clone().zip(draft.lines[page.clone()].iter().cloned()).collect();
     let names_lines = form.lines.iter().any(|row| !row.index.is_empty());
     let previous = previous_lines(old, &typed, names_lines);

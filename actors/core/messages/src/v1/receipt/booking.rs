@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use domain::books::{Account, BookedLine, BookedPayment, BookedReceipt};
+use domain::books::{BookAccount, BookedLine, BookedPayment, BookedReceipt};
 use domain::money::Money;
 use domain::receipt::account::MovementKind;
 use domain::receipt::{PaymentProof, ReceiptKind};
@@ -27,13 +27,13 @@ impl Receipt {
         for line in self.lines.iter().filter(|line| !line.voided) {
             let is_returned_deposit = self.kind == ReceiptKind::Return && deposit_items.0.contains(&line.code.0);
             let held_in = if self.moves_deposit() {
-                Some(Account::Deposits)
+                Some(BookAccount::Deposits)
             } else if line.load {
                 // A till makes one operation for each such line that has an amount, in the order of the lines.
                 let load = if line.amount.is_positive() { loads.next() } else { None };
-                Some(load.map_or(Account::GiftCards, |load| Account::of_wallet(load.wallet)))
+                Some(load.map_or(BookAccount::GiftCards, |load| BookAccount::of_wallet(load.wallet)))
             } else {
-                (line.is_packaging_deposit() || is_returned_deposit).then_some(Account::Bottles)
+                (line.is_packaging_deposit() || is_returned_deposit).then_some(BookAccount::Bottles)
             };
             let booked = BookedLine::new(line.taxed(), held_in);
             lines.push(if line.off.is_empty() { BookedLine { discount: line.discount, ..booked } } else { booked });
@@ -41,18 +41,18 @@ impl Receipt {
         self.add_stated_rounding(&mut lines);
         self.add_stated_tax(&mut lines);
 
-        let change = BookedPayment { account: Account::Cash, amount: -self.change, tip: Money::ZERO };
+        let change = BookedPayment { account: BookAccount::Cash, amount: -self.change, tip: Money::ZERO };
         let payments = self.tenders.iter().map(|tender| self.payment_by(tender)).chain([change]).collect();
         BookedReceipt { kind: self.kind, prices: self.price_vat(), lines, payments }
     }
 
     fn payment_by(&self, tender: &ReceiptTender) -> BookedPayment {
         let account = if self.is_deposit(tender) {
-            Account::Deposits
+            BookAccount::Deposits
         } else if tender.proof.as_ref().is_some_and(PaymentProof::is_online) {
-            Account::Online
+            BookAccount::Online
         } else {
-            Account::of_tender(tender.tender)
+            BookAccount::of_tender(tender.tender)
         };
         BookedPayment { account, amount: tender.amount, tip: tender.tip() }
     }
