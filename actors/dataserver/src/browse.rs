@@ -1,11 +1,10 @@
 //! Paged queries on the head office's catalogue.
 
-use domain::barcode;
 use domain::ids::StoreId;
 use domain::search::SearchText;
 use link::datasets::encoded::{self, LiveDatasetRow};
-use link::datasets::read::by_keys;
-use messages::codec::{from_body, to_body};
+use link::datasets::read::{by_keys, items_with_barcode};
+use messages::codec::from_body;
 use messages::v1::catalogue::{BARCODE_RULES, BarcodeRule, ITEMS, Item, OPERATORS, Operator};
 use messages::v1::settings::TILL_SETTINGS;
 use sea_orm::{DatabaseConnection, DbErr};
@@ -46,7 +45,7 @@ pub async fn items(
     let search_text = SearchText::new(name_part);
     let as_barcode = name_part.split_whitespace().collect::<String>();
     if after.is_none() && as_barcode.bytes().filter(u8::is_ascii_digit).count() >= BARCODE_DIGITS_MIN {
-        let mut items = with_barcode(db, &as_barcode).await?;
+        let mut items = items_with_barcode(db, &as_barcode).await?;
         items.retain(|item| item.code.0.starts_with(code_prefix));
         if !items.is_empty() {
             return Ok(ItemPage { items, ..ItemPage::default() });
@@ -81,26 +80,6 @@ pub async fn items(
             return Ok(page);
         }
     }
-}
-
-/// Up to a page of the items that have this barcode in any of its forms. The database scans the stored bytes.
-pub async fn with_barcode(db: &DatabaseConnection, wanted: &str) -> Result<Vec<Item>, DbErr> {
-    let spellings = barcode::spellings(wanted);
-    let patterns = if let [only] = spellings.as_slice() {
-        // With its length before it, a short code does not match inside longer ones.
-        vec![to_body(only)]
-    } else {
-        let shortest =
-            spellings.iter().filter(|form| !spellings.iter().any(|rest| form.strip_prefix('0') == Some(rest)));
-        shortest.map(|form| form.as_bytes().to_vec()).collect()
-    };
-
-    let rows = encoded::containing(db, ITEMS, patterns, SEARCHED_ROWS_MAX).await?;
-    let mut items = rows.iter().map(|row| decode(ITEMS, row)).collect::<Result<Vec<Item>, DbErr>>()?;
-    items.retain(|item| item.all_barcodes().any(|barcode| spellings.contains(barcode)));
-    items.sort_by(|a, b| a.code.0.cmp(&b.code.0));
-    items.truncate(PAGE_ROWS_MAX);
-    Ok(items)
 }
 
 /// Reads the whole catalogue in the order of its codes, a few thousand items at a time.

@@ -1,32 +1,21 @@
-//! What webhooks hear of the catalogue.
+//! What webhooks hear of the data that goes to tills.
 
+use messages::v1::business::BUSINESS;
 use messages::v1::catalogue::ITEMS;
-use program::events::{ChangedRows, Event, EventKind, RowsEvent};
-use serde::Serialize;
-use serde_json::Value;
+use messages::v1::settings::TILL_SETTINGS;
+use program::rows_event;
 
-/// Holds codes of items.
-#[derive(Serialize)]
-pub(crate) struct ItemsChanged(ChangedRows);
-
-impl From<ChangedRows> for ItemsChanged {
-    fn from(rows: ChangedRows) -> ItemsChanged {
-        ItemsChanged(rows)
-    }
+rows_event! {
+    /// Holds codes of items.
+    ItemsChanged of ITEMS
 }
 
-impl Event for ItemsChanged {
-    const KIND: EventKind = EventKind::ItemsChanged;
-
-    fn store(&self) -> Option<&str> {
-        None
-    }
-
-    fn after_restore(&self) -> Option<Value> {
-        Some(self.0.all_as_changed())
-    }
+rows_event! {
+    /// Holds the keys of the business, of stores and of tills.
+    BusinessChanged of BUSINESS
 }
 
-impl RowsEvent for ItemsChanged {
-    const DATASET: &'static str = ITEMS;
+rows_event! {
+    /// Holds the names of sections, such as that of the taxes.
+    TillSettingsChanged of TILL_SETTINGS
 }

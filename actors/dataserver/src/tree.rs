@@ -16,7 +16,7 @@ use runtime::spec::{ChildSpec, Overflow, Strategy};
 use tokio::sync::watch;
 use web::site::Pages;
 
-use crate::events::ItemsChanged;
+use crate::events::{BusinessChanged, ItemsChanged, TillSettingsChanged};
 use crate::import::headings::ITEM_FILE;
 use crate::import::records::RecordImporter;
 use crate::item_index::ItemIndex;
@@ -35,8 +35,14 @@ pub fn register(context: &mut NodeContext, published: Notifier, items_in_use: It
     let bell = Arc::new(move || bells.iter().for_each(Notifier::notify));
     let importer = add_publisher(&mut context.tree, &context.database, &context.clock, bell, Some(items_in_use));
     add_due_prices(&mut context.tree, &importer);
-    let events = follow_dataset::<ItemsChanged>(context, "catalogue/events");
-    context.tree.child(events);
+    let followers = [
+        follow_dataset::<ItemsChanged>(context, "catalogue/events"),
+        follow_dataset::<BusinessChanged>(context, "catalogue/business-events"),
+        follow_dataset::<TillSettingsChanged>(context, "catalogue/settings-events"),
+    ];
+    for follower in followers {
+        context.tree.child(follower);
+    }
     let change = PublisherHandle::of(&importer.publisher);
     let imports = importer.ports.imports.subscribe();
     let reader = context.database.reader.clone();

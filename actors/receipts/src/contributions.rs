@@ -11,6 +11,7 @@ use trade::receipts::{self, ReceiptKey, StoredReceiptKind};
 use web::address::with_query;
 use web::charts::{self, ChartPoint, ChartShape};
 use web::components::{KeyFigure, PageLink, Panel, PanelRow, StatusBadge, StatusTone, dotted};
+use web::contributions::SEARCH_HITS_MAX;
 use web::contributions::{Contribution, ContributionResult, PANEL_ROWS_MAX, PageTopic};
 use web::http_error::HttpError;
 use web::page::Page;
@@ -41,6 +42,11 @@ async fn for_search(page: &PanelPage, typed: &str) -> Result<Contribution, DbErr
     // The codes of stores are usually in capitals, which few people type.
     keys.extend(ReceiptKey::parse(&typed.to_uppercase()));
     let mut rows = Vec::from_iter(listed(page, &keys).await?.into_iter().take(1));
+    // A customer reads out "1-17", and leaves out the store.
+    let directory = page.site.directory();
+    let stores = directory.stores.keys().filter(|store| page.principal.stores.has(store.as_str()));
+    let in_stores = stores.take(SEARCH_HITS_MAX).filter_map(|store| ReceiptKey::parse(&format!("{store}/{typed}")));
+    rows.extend(listed(page, &Vec::from_iter(in_stores)).await?);
     if let Ok(serial) = serial_number(typed) {
         let sales = receipts::by_serial(&page.reader, &serial, SERIAL_SALES_MAX).await?;
         rows.extend(listed(page, &Vec::from_iter(sales.into_iter().map(ReceiptKey::Uid))).await?);

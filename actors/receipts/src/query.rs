@@ -11,7 +11,7 @@ use domain::search::SearchText;
 use domain::tender::TenderKind;
 use domain::validation::ValidationError;
 use domain::{require, validation_error};
-use link::datasets::read::{by_keys, scan};
+use link::datasets::read::{by_keys, items_with_barcode, scan};
 use messages::v1::catalogue::{ITEMS, OPERATORS, Operator};
 use sea_orm::{DatabaseConnection, DbErr};
 use serde::Deserialize;
@@ -155,6 +155,13 @@ async fn cashier_numbers(db: &DatabaseConnection, typed: &str) -> Result<BTreeSe
 }
 
 async fn item_filter(db: &DatabaseConnection, typed: &str) -> Result<ItemFilter, DbErr> {
-    let is_code = !by_keys::<Item>(db, ITEMS, [typed]).await?.is_empty();
-    Ok(if is_code { ItemFilter::Code(typed.to_owned()) } else { ItemFilter::Text(SearchText::new(typed)) })
+    if !by_keys::<Item>(db, ITEMS, [typed]).await?.is_empty() {
+        return Ok(ItemFilter::Code(typed.to_owned()));
+    }
+    if typed.bytes().all(|byte| byte.is_ascii_digit())
+        && let [scanned] = items_with_barcode(db, typed).await?.as_slice()
+    {
+        return Ok(ItemFilter::Code(scanned.code.0.clone()));
+    }
+    Ok(ItemFilter::Text(SearchText::new(typed)))
 }

@@ -20,7 +20,7 @@ use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter, Que
 use web::rights::StoreScope;
 
 use crate::recovery::late_recipes;
-use crate::recovery::setup::SetupStep;
+use crate::recovery::setup::{SetupStep, recipe_changes};
 use crate::rows::{KEYS_MAX, in_keys, row, values};
 use crate::rules::recipe::{Recipe, Recipes};
 use crate::rules::supply::MarginRule;
@@ -300,9 +300,10 @@ impl Stock {
             check_terms(item, &SupplyTerms::default())?;
             rows.extend(values![item, from_ms, to_json(recipe)]);
         }
+        let changes = recipe_changes(&transaction, &recipes, &by_item, from_ms).await?;
         recipes.put_all(by_item.iter().map(|(item, recipe)| (item.as_str(), recipe.clone())), from_ms)?;
         bulk::write(&transaction, &RECIPE, rows).await?;
-        self.note_setup(&transaction, SetupStep::Recipes { by_item, from_ms }).await?;
+        self.log_setup(&transaction, SetupStep::Recipes { by_item, from_ms }, changes).await?;
         Ok(transaction.commit().await?)
     }
 

@@ -151,6 +151,8 @@ async fn roles_keys_and_templates_by_pages() {
     let keys = [("keys.item", "10"), ("keys.label", "Bread & butter"), ("keys.item", "20"), ("keys.label", "Milk")];
     office.send("/tills/settings/quick_keys", &keys).await.unwrap();
     assert_eq!(read("quick_keys").await["keys"][1], json!({"item": "20", "label": "Milk"}));
+    assert!(office.get("/tills/settings/quick_keys").await.1.contains("has no such items: 10, 20"));
+    office.send("/tills/settings/quick_keys", &[("keys.item", "30"), ("keys.label", "")]).await.unwrap_err();
     assert!(office.get("/tills/settings/quick_keys").await.1.contains("Bread &#38; butter"));
 
     let design = json!({"header": "Open daily", "footer": "Slán", "logo": {"width": 8, "height": 1, "dots": "/w=="}});

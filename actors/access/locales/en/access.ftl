@@ -236,3 +236,6 @@ secrets-plain-advice = Whoever reads the database can use them. Give every host 
 secrets-unreadable = Passwords of services cannot be read
 secrets-unreadable-advice = The file link/secrets.key is lost or is another server's. Bring it back from a backup and restart, or enter the keys of mail, webhooks, partners, payments, sign-on and backups again.
 office-users-unknown = This restored store knows the head office's users only once it has linked. If it was revoked, run “store-node join” in its folder with a new code.
+field-ingredients = Ingredients
+field-yields = The ingredients make
+field-made-to-order = Made when sold

@@ -48,6 +48,10 @@ pub enum EventKind {
     TicketOrderChanged,
     #[strum(serialize = "setting.changed")]
     SettingChanged,
+    #[strum(serialize = "business.changed")]
+    BusinessChanged,
+    #[strum(serialize = "till_settings.changed")]
+    TillSettingsChanged,
     #[strum(serialize = "server.restored")]
     ServerRestored,
 }

@@ -173,3 +173,4 @@ part-choice-shtrih-print-serial = Shtrih-Print, serial line
 part-choice-mertech = Mertech M-ER 725 PM and similar
 part-choice-massak-vpm = Massa-K VPM, TB-P3
 part-choice-cas-cl5000 = CAS CL5000
+quick-keys-missing = These keys sell nothing, because the catalogue has no such items:

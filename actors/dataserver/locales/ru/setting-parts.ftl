@@ -173,3 +173,4 @@ part-choice-shtrih-print-serial = Штрих-Принт, последовате�
 part-choice-mertech = Mertech M-ER 725 PM и подобные
 part-choice-massak-vpm = Масса-К ВПМ, ТВ-Р3
 part-choice-cas-cl5000 = CAS CL5000
+quick-keys-missing = Эти клавиши ничего не продают: в каталоге нет таких товаров:

@@ -173,3 +173,4 @@ part-choice-shtrih-print-serial = Штрих-Принт, послідовний 
 part-choice-mertech = Mertech M-ER 725 PM і подібні
 part-choice-massak-vpm = Масса-К ВПМ, ТВ-Р3
 part-choice-cas-cl5000 = CAS CL5000
+quick-keys-missing = Ці клавіші нічого не продають: у каталозі немає таких товарів:

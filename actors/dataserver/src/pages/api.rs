@@ -7,6 +7,7 @@ use actix_web::HttpRequest;
 use actix_web::web::{Path, Payload, Query};
 use domain::ids::ItemCode;
 use domain::item::FIELDS;
+use link::datasets::read::items_with_barcode;
 use messages::v1::catalogue::{BarcodeRule, Item};
 use schemars::JsonSchema;
 use serde::de::DeserializeOwned;
@@ -110,7 +111,7 @@ async fn items(page: Page<ViewCatalogue, CatalogueState>, query: Query<ItemSearc
         return Ok(JsonResponse::unchecked(exports::download(&page, &english(), &query.format).await?));
     }
     if has_barcode {
-        let items = browse::with_barcode(&page.reader, query.barcode.trim()).await.map_err(failed)?;
+        let items = items_with_barcode(&page.reader, query.barcode.trim()).await.map_err(failed)?;
         return Ok(JsonResponse::ok(&ItemList { items, next_after: None }));
     }
 

@@ -108,6 +108,7 @@ struct SettingsTemplate<'a> {
     store: &'a str,
     stores: Vec<forms::Choice>,
     saved: bool,
+    missing_items: &'a [String],
     /// A part within a section shows its form first, and has no choice of stores.
     is_nested: bool,
     panels: Vec<Panel>,
@@ -202,6 +203,8 @@ struct OpenSection {
     part_path: String,
     /// It is `None` where one form has the whole section.
     part: Option<SectionPart>,
+    /// Quick keys name these codes, and the catalogue lacks them.
+    missing_items: Vec<String>,
 }
 
 impl OpenSection {
@@ -233,7 +236,10 @@ impl OpenSection {
                 .ok_or_else(|| HttpError::not_found(page.tr("part-gone")))
         };
         let part = shapes::of_section(kind.name).map(find_part).transpose()?;
-        Ok(OpenSection { kind, store, current, part_path: part_path.to_owned(), part })
+        let mut missing_items = if kind.name == QuickKeys::NAME { quick_key_items(&current.value) } else { Vec::new() };
+        let known = browse::with_codes(&page.reader, &missing_items).await.map_err(failed)?;
+        missing_items.retain(|code| !known.iter().any(|item| item.code.0 == *code));
+        Ok(OpenSection { kind, store, current, part_path: part_path.to_owned(), part, missing_items })
     }
 
     fn store_code(&self) -> &str {
@@ -321,7 +327,18 @@ fn render<R>(page: &Page<R, CatalogueState>, open: &OpenSection, state: FormStat
     let here = [LOYALTY, SCALES].into_iter().find(|own| address == *own && edit.may_change).unwrap_or(PATH);
     let saved = matches!(state, FormState::Saved);
     let is_nested = open.parent_path().is_some();
-    let body = SettingsTemplate { l10n, about, address: &address, store: code, stores, saved, is_nested, panels, edit };
+    let body = SettingsTemplate {
+        l10n,
+        about,
+        address: &address,
+        store: code,
+        stores,
+        saved,
+        missing_items: &open.missing_items,
+        is_nested,
+        panels,
+        edit,
+    };
     edit::respond(page, &title, here, &body, refusal)
 }
 
@@ -358,7 +375,7 @@ async fn edited_section(
                 require_known_goods(page, part, &form).await?;
                 part.saved(l10n, &form)?
             }
-            None if open.kind.name == QuickKeys::NAME => checked_quick_keys(page, open, form).await?,
+            None if open.kind.name == QuickKeys::NAME => labelled_quick_keys(page, form).await?,
             None => whole_section(l10n, open, form)?,
         })
     };
@@ -386,30 +403,28 @@ fn whole_section(l10n: &Localizer, open: &OpenSection, form: Map<String, Value>)
     Ok(value)
 }
 
-/// Gives a key without a label its item's name. A key that is stored already may name an item that is gone.
-async fn checked_quick_keys(
-    page: &SettingsPage,
-    open: &OpenSection,
-    form: Map<String, Value>,
-) -> Result<Value, HttpError> {
+/// Gives a key without a label its item's name. A key with a label may be set up before its item is imported.
+async fn labelled_quick_keys(page: &SettingsPage, form: Map<String, Value>) -> Result<Value, HttpError> {
     let mut form = Value::Object(form);
-    let codes =
-        |section: &Value| Vec::from_iter(forms::rows_of(section, "keys").filter_map(|key| forms::cell(key, "item")));
-    let stored = codes(&open.current.value);
-    let items = browse::with_codes(&page.reader, &codes(&form)).await.map_err(failed)?;
+    let items = browse::with_codes(&page.reader, &quick_key_items(&form)).await.map_err(failed)?;
     let mut refusals = Vec::new();
     for (number, key) in (1..).zip(form["keys"].as_array_mut().into_iter().flatten()) {
+        if key["label"] != "" {
+            continue;
+        }
         let code = forms::cell(key, "item").unwrap_or_default();
-        match items.iter().find(|item| item.code.0 == code) {
-            Some(item) if key["label"] == "" => key["label"] = shortened(&item.name, LABEL_CHARS_MAX).into(),
-            None if !stored.contains(&code) => {
-                let why = page.l10n.tr_with("part-unknown-goods", [("given", sheets::excerpt(&code).into())]);
-                refusals.push(HttpError::about_field(&format!("{number}.item"), &why));
-            }
-            _ => {}
+        if let Some(item) = items.iter().find(|item| item.code.0 == code) {
+            key["label"] = shortened(&item.name, LABEL_CHARS_MAX).into();
+        } else {
+            let why = page.l10n.tr_with("part-unknown-goods", [("given", sheets::excerpt(&code).into())]);
+            refusals.push(HttpError::about_field(&format!("{number}.item"), &why));
         }
     }
     if refusals.is_empty() { Ok(form) } else { Err(HttpError::of_fields(refusals)) }
+}
+
+fn quick_key_items(section: &Value) -> Vec<String> {
+    forms::rows_of(section, "keys").filter_map(|key| forms::cell(key, "item")).collect()
 }
 
 /// A misspelt name would match nothing at the till, and nobody would notice.

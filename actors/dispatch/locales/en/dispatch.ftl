@@ -126,3 +126,5 @@ input-secret-help = Leave it empty, unless the receiver has a secret already.
 bad-webhook-secret = a secret is whsec_ and 24 or more bytes in Base64
 channel-test-queued = A test is on its way to each recipient and webhook. Deliveries shows whether it has gone out.
 event-server-restored = Restores from a backup
+event-business-changed = Changes of stores and tills
+event-till-settings-changed = Changes of taxes and till settings

@@ -126,3 +126,5 @@ input-secret-help = Оставьте пустым, если у получате�
 bad-webhook-secret = секрет — это whsec_ и не меньше 24 байт в Base64
 channel-test-queued = Проверка отправляется каждому получателю и вебхуку. Результат виден на странице «Отправки».
 event-server-restored = Восстановление из резервной копии
+event-business-changed = Изменения магазинов и касс
+event-till-settings-changed = Изменения налогов и настроек касс

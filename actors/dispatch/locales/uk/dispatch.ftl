@@ -126,3 +126,5 @@ input-secret-help = Залиште порожнім, якщо одержувач
 bad-webhook-secret = секрет — це whsec_ і щонайменше 24 байти у Base64
 channel-test-queued = Перевірка надсилається кожному одержувачу й вебхуку. Результат видно на сторінці «Надсилання».
 event-server-restored = Відновлення з резервної копії
+event-business-changed = Зміни магазинів і кас
+event-till-settings-changed = Зміни податків і налаштувань кас

@@ -14,9 +14,8 @@ fn a_webhook_hears_of_changed_and_removed_items_of_published_prices_and_of_custo
         let owner = shop.visitor("admin").await;
         let url = format!("http://{}/site", receiver.address);
         let hook = [("name", "site"), ("url", &url), ("events", "items.changed"), ("events", "prices.changed")];
-        owner
-            .submit("/deliveries/channel?kind=webhook", &[&hook[..], &[("events", "customers.changed")]].concat())
-            .await;
+        let more = ["customers.changed", "till_settings.changed"].map(|event| ("events", event));
+        owner.submit("/deliveries/channel?kind=webhook", &[&hook[..], &more].concat()).await;
         let hears = async |kind: &str, field: &str, code: &str| {
             let names_it =
                 |event: &Value| event["data"][field].as_array().is_some_and(|codes| codes.contains(&code.into()));
@@ -32,6 +31,8 @@ fn a_webhook_hears_of_changed_and_removed_items_of_published_prices_and_of_custo
         hears("items.changed", "changed", "TEA").await;
         hears("items.changed", "removed", "PASTE").await;
         hears("prices.changed", "items", "MILK").await;
+        owner.submit("/tills/settings/quick_keys", &[("keys.item", "TEA"), ("keys.label", "")]).await;
+        hears("till_settings.changed", "changed", "quick_keys").await;
 
         shop.run(r#"{"do":"account","card":"7000000077","name":"Vera","opening":{"points":"1"}}"#).await;
         let id = owner.json("/api/accounts/customers/7000000077").await["owner"].take();

@@ -88,6 +88,7 @@ fn a_receipt_is_found_by_whatever_is_remembered_and_only_in_ones_own_stores() {
         let mut shop = Shop::open_on_server().await;
         shop.run(DAY).await;
         let admin = shop.visitor("admin").await;
+        assert!(admin.page("/search?find=1-4").await.contains("S1/1-4"));
         let store = shop.store.clone();
         let json: serde_json::Value =
             serde_json::from_str(&admin.page("/receipts/S1/1/2?format=json").await).expect("JSON");
@@ -97,6 +98,7 @@ fn a_receipt_is_found_by_whatever_is_remembered_and_only_in_ones_own_stores() {
             ("time=14.00-15:00", "S1/1-4 S1/1-3"),
             ("time=23:00-13:04", "S1/1-1"),
             ("item=MILK&store=S1&kind=closed", "S1/1-4 S1/1-1"),
+            ("item=4600000000015&store=S1&kind=closed", "S1/1-4 S1/1-1"),
             ("item=BREAD", ""),
             ("item=BREAD&kind=with_voids", "S1/1-1"),
             ("total=7,00", "S1/1-2"),
@@ -268,7 +270,7 @@ fn pages_of_a_search_miss_and_repeat_nothing_and_periods_are_compared() {
             admin.page("/reports/compare?from=2026-05-18&to=2026-05-26").await.contains("4 May 2026 to 12 May 2026")
         );
         let weekdays = admin.page("/reports/weekdays/export?to=2026-05-31&format=csv").await;
-        assert_eq!(weekdays.lines().nth(1), Some("10,1107.50,7.00,,,,,"));
+        assert_eq!(weekdays.lines().nth(1), Some("10,1107.50,7.00,,,,,,922.56,5.83,,,,,"));
         shop.close().await;
     });
 }

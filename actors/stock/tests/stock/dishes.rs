@@ -5,9 +5,11 @@ use domain::dish::DishFacts;
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::stock::document::{StockDocumentKind, WriteOffReason};
+use migrations::shared::change_log;
 use sandbox::books::{Books, document, pieces, receipt};
 use sandbox::in_system;
 use sandbox::stock_room::at;
+use sea_orm::EntityTrait;
 use stock::rules::recipe::Recipe;
 use stock::waste::{WastedDishes, WastedItem};
 
@@ -87,5 +89,14 @@ fn waste_is_written_off_once_even_from_a_closed_day_or_a_wrong_clock_and_starts_
         }
         assert_eq!(books.held("S1", "meat").await[0], 100_000 - 2 * 1_001);
         assert_eq!(books.held("S3", "meat").await, [0; 3]);
+    });
+}
+
+#[test]
+fn a_recipe_stands_in_the_history_of_its_item() {
+    with_kitchen(async |books| {
+        let logged = change_log::Entity::find().all(&books.database.reader).await.expect("the log");
+        let sauce = logged.iter().find(|row| row.area == "items" && row.subject == "sauce").expect("an entry");
+        assert!(sauce.fields.contains("0.333 × cream, 0.005 × saffron"), "{}", sauce.fields);
     });
 }

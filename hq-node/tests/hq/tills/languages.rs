@@ -46,7 +46,7 @@ async fn wrong_forms() {
 
     let cash = [("round_to", "500"), ("round", "down"), ("difference_max", "50")];
     refused("/tills/settings/cash", &cash, ["от 0 до 100.00", "від 0 до 100.00"]).await;
-    let keys = [("keys.item", "10"), ("keys.label", "")];
+    let keys = [("keys.item", "10"), ("keys.label", long.as_str())];
     refused("/tills/settings/quick_keys", &keys, ["от 1 до 40", "від 1 до 40"]).await;
     let tax = [("price_vat", "added"), ("vat_rounding", "line"), ("default_vat", "x")];
     refused("/tills/settings/tax", &tax, ["не ставка НДС", "не ставка ПДВ"]).await;

@@ -42,6 +42,38 @@ pub trait RowsEvent: Event + From<ChangedRows> + 'static {
     const DATASET: &'static str;
 }
 
+/// Declares a [`RowsEvent`] whose `data` is the [`ChangedRows`] themselves. Its name is also that of its kind.
+#[macro_export]
+macro_rules! rows_event {
+    ($(#[$doc:meta])* $name:ident of $dataset:expr) => {
+        $(#[$doc])*
+        #[derive(serde::Serialize)]
+        pub(crate) struct $name($crate::events::ChangedRows);
+
+        impl From<$crate::events::ChangedRows> for $name {
+            fn from(rows: $crate::events::ChangedRows) -> $name {
+                $name(rows)
+            }
+        }
+
+        impl $crate::events::Event for $name {
+            const KIND: $crate::events::EventKind = $crate::events::EventKind::$name;
+
+            fn store(&self) -> Option<&str> {
+                None
+            }
+
+            fn after_restore(&self) -> Option<serde_json::Value> {
+                Some(self.0.all_as_changed())
+            }
+        }
+
+        impl $crate::events::RowsEvent for $name {
+            const DATASET: &'static str = $dataset;
+        }
+    };
+}
+
 /// Returns the task that publishes these events. Any number of processes may run it.
 pub fn follow_dataset<E: RowsEvent>(context: &NodeContext, path: &str) -> ChildSpec<PeriodicTask> {
     let database = context.database.clone();
