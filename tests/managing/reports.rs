@@ -45,15 +45,15 @@ fn a_day_is_compared_by_cashier_and_group_here_and_at_the_store() {
                 all += &csv(visitor, &format!("{report}store=S1&from=2026-06-08&to=2026-06-08")).await;
             }
             expect![[r#"
-                operator,operator_name,receipts,net,hand_discounts,without_receipt,voided_lines,voided,drawers_opened
-                1,Anna Ivanova,1,170.00,9.80,0.00,1,349.00,0
-                2,Pavel Smirnov,2,38.50,0.00,7.00,0,0.00,1
-                cashier,operator_name,net,net_before,difference,percent,receipts,receipts_before,basket,basket_before
-                1,Anna Ivanova,170.00,89.90,80.10,89.1,1,1,170.00,89.90
-                2,Pavel Smirnov,38.50,0.00,38.50,,2,0,19.25,
-                group,net,net_before,difference,percent
-                Dairy,170.00,89.90,80.10,89.1
-                ,38.50,0.00,38.50,
+                operator,operator_name,receipts,net,hand_discounts,without_receipt,voided_lines,voided,drawers_opened,net_sales,kept_discounts
+                1,Anna Ivanova,1,170.00,9.80,0.00,1,349.00,0,154.55,9.80
+                2,Pavel Smirnov,2,38.50,0.00,7.00,0,0.00,1,35.62,0.00
+                cashier,operator_name,net,net_before,difference,percent,receipts,receipts_before,basket,basket_before,net_sales,net_sales_before,net_sales_difference,net_sales_percent,sale_receipts,sale_receipts_before,average_sale,average_sale_before
+                1,Anna Ivanova,170.00,89.90,80.10,89.1,1,1,170.00,89.90,154.55,81.73,72.82,89.1,1,1,154.55,81.73
+                2,Pavel Smirnov,38.50,0.00,38.50,,2,0,19.25,,35.62,0.00,35.62,,1,0,35.62,
+                group,net,net_before,difference,percent,net_sales,net_sales_before,net_sales_difference,net_sales_percent
+                Dairy,170.00,89.90,80.10,89.1,154.55,81.73,72.82,89.1
+                ,38.50,0.00,38.50,,35.62,0.00,35.62,
             "#]]
             .assert_eq(&all);
             let day = visitor.page("/today?store=S1").await;
