@@ -1,6 +1,7 @@
 //! What the managers of a chain see and do across features: reports, everyday questions, and the interface.
 
 mod books;
+mod cash;
 mod connections;
 mod console;
 mod counting;

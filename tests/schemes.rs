@@ -72,8 +72,8 @@ impl Scheme {
     }
 }
 
-const ONE_MILK: &str = "S0001/1,1,89.90,0.00,89.90,8.17";
-const TWO_MILKS: &str = "S0001/1,2,179.80,0.00,179.80,16.34";
+const ONE_MILK: &str = "S0001/1,1,89.90,0.00,89.90,8.17,1,81.73,0.00,0.00,81.73,8.17";
+const TWO_MILKS: &str = "S0001/1,2,179.80,0.00,179.80,16.34,2,163.46,0.00,0.00,163.46,16.34";
 
 fn stdout(output: Output) -> String {
     let [out, errors] = [&output.stdout, &output.stderr].map(|bytes| String::from_utf8_lossy(bytes).into_owned());

@@ -49,6 +49,7 @@ pub fn all() -> Vec<Feature<HqDeps>> {
     vec![
         Feature::after_links(backoffice::RECOVERY, trade).commands::<TradeCommand>(),
         Feature::new(backoffice::CORRECTIONS_RECOVERY, day_corrections),
+        Feature::new(backoffice::CASH_RECOVERY, |context, _| backoffice::pages::cash::register(context)),
         Feature::new(receipts::RECOVERY, |context, _| receipts::register(context)),
         Feature::after_links(business::RECOVERY, crate::estate::register),
         Feature::new(dataserver::RECOVERY, catalogue).commands::<OfficeCatalogueCommand>(),

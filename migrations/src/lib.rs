@@ -138,6 +138,7 @@ impl MigratorTrait for ServerMigrator {
             shared::m20270104_folded_searches::Migration::boxed(),
             stock::m20270104_archived_suppliers::Migration::boxed(),
             trade::m20270104_postings::Migration::boxed(),
+            trade::m20270104_cash_entries::Migration::boxed(),
         ]
     }
 }

@@ -14,10 +14,12 @@ pub(crate) mod m20261227_taxes;
 pub(crate) mod m20261231_serial_numbers;
 pub(crate) mod m20270103_doubted_receipts;
 pub(crate) mod m20270103_shift_notes;
+pub(crate) mod m20270104_cash_entries;
 pub(crate) mod m20270104_postings;
 pub(crate) mod m20270104_salvaged_receipts;
 
 pub mod audit;
+pub mod cash_entry;
 pub mod cash_movement;
 pub mod closed_day;
 pub mod closed_day_till;

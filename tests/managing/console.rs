@@ -57,25 +57,25 @@ fn home_compares_the_same_part_of_the_day_with_last_week() {
     in_system(async {
         let mut shop = trading_chain().await;
         let owner = shop.visitor("admin").await;
-        // It is 14:00. S2's 349.00 are of the running hour, so the arrow sets 208.50 against 89.90.
+        // It is 14:00. S2's 286.07 are of the running hour, so the arrow sets 190.17 against 81.73.
         let today =
-            ["Net sales 557.50 up 131.9%", "before 14:00", "Coffee 349.00 Milk 170.00", "Milk S1 0 left", "Margin"];
+            ["Net sales 476.24 up 132.7%", "before 14:00", "Coffee 286.07 Milk 154.55", "Milk S1 0 left", "Margin"];
         says(&owner, "/", &today).await;
         says(
             &owner,
             "/?period=7-days",
-            &["1 Jun – 7 Jun, compared with 25 May – 31 May", "Net sales 89.90 Margin 38.8%"],
+            &["1 Jun – 7 Jun, compared with 25 May – 31 May", "Net sales 81.73 Margin 38.8%"],
         )
         .await;
         says(&owner, "/?period=yesterday", &["No sales have arrived"]).await;
 
         let manager = user(&mut shop, "manager", Role::StoreAdmin, &["S2"]).await;
-        let own = says(&manager, "/", &["Net sales 349.00"]).await;
+        let own = says(&manager, "/", &["Net sales 286.07"]).await;
         assert!(!own.contains("Milk") && !own.contains("Getting started"), "{own}");
         assert_eq!(status(&manager, "/?store=S1").await, 403);
         let operator = user(&mut shop, "operator", Role::Operator, &[]).await;
-        let bare = says(&operator, "/?period=7-days", &["Net sales 557.50 Receipts"]).await;
-        assert!(!bare.contains("Coffee") && !bare.contains("89.90"), "{bare}");
+        let bare = says(&operator, "/?period=7-days", &["Net sales 476.24 Sales made"]).await;
+        assert!(!bare.contains("Coffee") && !bare.contains("81.73"), "{bare}");
 
         shop.run(STUCK).await;
         says(&owner, "/inbox", &["Till is stuck S1/1 The till cannot go on"]).await;
@@ -110,10 +110,10 @@ fn an_item_shows_the_price_that_the_till_charges_and_what_other_features_know() 
         says(&owner, "/catalogue", &["97.60 – 119.99 Regular price 119.99"]).await;
         // 97.60 is 80.00 without its 22 % of VAT.
         let figures = "Price at the till 97.60 Regular price 119.99 Average cost 60.00 Margin 25% 20.00";
-        says(&first, chocolate, &[figures, "In stock 9", "Summer prices S1", "Total: 97.60", "No promotion"]).await;
+        says(&first, chocolate, &[figures, "In stock 9", "Summer prices S1", "Total: 80.00", "No promotion"]).await;
         let elsewhere = says(&second, chocolate, &["Price at the till 119.99"]).await;
         assert!(!elsewhere.contains("97.60") && !elsewhere.contains("60.00"), "{elsewhere}");
-        says(&owner, "/catalogue/items/MILK", &["Dairy days", "Total: 259.90", "History of changes"]).await;
+        says(&owner, "/catalogue/items/MILK", &["Dairy days", "Total: 236.28", "History of changes"]).await;
         says(
             &owner,
             "/accounts/1",
@@ -195,7 +195,7 @@ fn the_switcher_narrows_pages_and_headings_sort_them() {
         );
 
         for (sort, expected) in
-            [("-net", ["COFFEE", "MILK", "BREAD", "BAG"]), ("net", ["BAG", "BREAD", "MILK", "COFFEE"])]
+            [("-net_sales", ["COFFEE", "MILK", "BREAD", "BAG"]), ("net_sales", ["BAG", "BREAD", "MILK", "COFFEE"])]
         {
             let page = owner.page(&format!("/sales?by=product&sort={sort}")).await;
             let rows = between(&page, "<tbody>", "</tbody>").split("<tr>").skip(1);
@@ -211,16 +211,16 @@ fn stores_tills_cashiers_and_suppliers_show_their_own_trade() {
     in_system(async {
         let mut shop = trading_chain().await;
         let owner = shop.visitor("admin").await;
-        says(&owner, "/business/store?store=S1", &["Net sales today 208.50 Net sales 89.90"]).await;
-        says(&owner, "/business/till?store=S1&till=2", &["Net sales today 38.50 Net sales 0.00"]).await;
-        says(&owner, "/tills/people/person?number=2", &["Net sales today 387.50"]).await;
+        says(&owner, "/business/store?store=S1", &["Net sales today 190.17 Net sales 81.73"]).await;
+        says(&owner, "/business/till?store=S1&till=2", &["Net sales today 35.62 Net sales 0.00"]).await;
+        says(&owner, "/tills/people/person?number=2", &["Net sales today 321.69"]).await;
         says(&owner, "/reports/shifts", &["Pavel Smirnov (2)"]).await;
         says(&owner, "/stock/suppliers?id=1", &["INV-7731"]).await;
         says(&owner, "/stock/documents?supplier=1&day=2026-06-01&reference=inv", &["INV-7731"]).await;
         for other in ["supplier=2", "day=2026-06-02", "reference=7732"] {
             assert!(!words(&owner, &format!("/stock/documents?{other}")).await.contains("INV-7731"), "{other}");
         }
-        says(&owner, "/catalogue?group=Dairy", &["Sales, 7 days", "Dairy 89.90 10 0 89.90 1–1 of 1"]).await;
+        says(&owner, "/catalogue?group=Dairy", &["Sales, 7 days", "Dairy 89.90 10 0 81.73 1–1 of 1"]).await;
 
         let operator = user(&mut shop, "operator", Role::Operator, &[]).await;
         assert!(!words(&operator, "/business/store?store=S1").await.contains("Net sales"));

@@ -57,7 +57,7 @@ fn a_day_is_compared_by_cashier_and_group_here_and_at_the_store() {
             "#]]
             .assert_eq(&all);
             let day = visitor.page("/today?store=S1").await;
-            assert!(day.contains("208.50<small>a week before: 89.90") && day.contains("Cashier control"), "{day}");
+            assert!(day.contains("190.17<small>a week before: 81.73") && day.contains("Cashier control"), "{day}");
             let group = between(&day, "Dairy", "</tr>");
             let found = visitor.page(&between(group, "href=\"", "\"").replace("&#38;", "&")).await;
             assert!(found.contains("S1/1-2") && !found.contains("S1/2-1<"), "{found}");
@@ -98,11 +98,11 @@ fn sums_made_in_the_background_change_no_report() {
         change("UPDATE sales_store SET receipts = receipts + 5000 WHERE store = 'S2'").await;
         change("UPDATE sales_chain_day SET receipts = receipts + 5000 WHERE receipts > 1").await;
         let page = admin.page("/sales?by=product").await;
-        assert!(page.contains("654.40"), "{page}");
+        assert!(page.contains("563.71"), "{page}");
         assert!(csv(&admin, "sales?by=product").await.contains("BAG,2,7.00,7.00,0.00"));
         sum_chain(&database, &DailyReceiptCounts::new()).await.expect("it is done");
         let page = admin.page("/sales?by=product").await;
-        assert!(page.contains("654.40"), "{page}");
+        assert!(page.contains("563.71"), "{page}");
         change("UPDATE sales_store SET receipts = receipts - 5000 WHERE store = 'S2'").await;
 
         change("DELETE FROM receipt WHERE store = 'S1' AND till = 1 AND sequence = 1").await;

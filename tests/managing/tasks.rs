@@ -30,7 +30,7 @@ const TASKS: [(&[Role], &[Step], &str); 9] = [
     (
         SELLERS,
         &[Click("main a[href='/today?store=S1']"), Click(".switch a[href$='day=2026-06-08']")],
-        "208.50 a week before: 89.90",
+        "190.17 a week before: 81.73",
     ),
     // The receipt of 13:05 with milk.
     (

@@ -63,7 +63,7 @@ fn a_second_till_joins_with_one_command_and_follows_its_page() {
         let owner = Owner::of_single_shop().await;
         let mut till = join_second_till(&owner).await;
         till.sell(1).await;
-        let list = owner.sees(LIST, "£2.40").await;
+        let list = owner.sees(LIST, "£2.00").await;
         assert!(list.contains("Back &#60;door&#62;") && list.contains("1 receipt<"), "{list}");
 
         let (printer, address) = network_printer().await;
@@ -140,7 +140,7 @@ fn a_closed_till_delivers_its_receipts_before_it_is_refused() {
         let (_, page) = owner.submits(TILL_2, &[("do", "close")]).await;
         assert!(page.contains("still has an open shift"), "{page}");
         till.sell(1).await;
-        owner.sees(LIST, "£2.40").await;
+        owner.sees(LIST, "£2.00").await;
         assert!(!owner.log().contains(LINE_SWITCHED), "{}", owner.log());
         owner.submits("/nodes/node", &[("node", "S0001/2"), ("do", "close_shift"), ("shift", "1")]).await;
         owner.sees(TILL_2, ">Closed<").await;

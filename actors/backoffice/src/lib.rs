@@ -15,6 +15,7 @@
 
 pub mod abandoned_shifts;
 pub mod answers;
+mod cash;
 pub mod commands;
 pub mod copies;
 pub mod customers;
@@ -61,4 +62,12 @@ pub const CORRECTIONS_RECOVERY: FeatureRecovery = FeatureRecovery {
     jumps: &[],
     loses: &[],
     own_routes: &[pages::misdated::PATH, pages::misdated::API_PATH],
+};
+
+pub const CASH_RECOVERY: FeatureRecovery = FeatureRecovery {
+    area: cash::entries::AREA,
+    comes_back: &["cash-entries"],
+    jumps: &[],
+    loses: &[],
+    own_routes: &[pages::cash::PATH, pages::cash::API_PATH],
 };

@@ -1,6 +1,7 @@
 //! Pages of the trade: those of the chain at the head office, and the business days of a store.
 
 mod api;
+pub mod cash;
 mod contributions;
 pub mod day;
 pub mod days;
@@ -60,7 +61,7 @@ impl TradeState {
     }
 }
 
-pub(crate) static TEXTS: LazyLock<Texts> = web::locales!("trade.ftl", "reports.ftl", "days.ftl");
+pub(crate) static TEXTS: LazyLock<Texts> = web::locales!("trade.ftl", "reports.ftl", "days.ftl", "cash.ftl");
 
 impl AppState for TradeState {
     fn texts() -> &'static Texts {

@@ -293,7 +293,7 @@ async fn compare(stored: StoredSums<'_>, totals: &DayTotals, summary: &mut Rebui
         summary,
     );
 
-    let sums = columns(&["receipts", "net_sales"], &["sales", "returns", "vat"]);
+    let sums = columns(&["receipts", "net_sales", "cash"], &[]);
     let rows = stored.read("sales_shift", ["''", "till", "shift"], &sums).await?.into_iter();
     let shifts = rows.map(|row| ((day(row.business_day), row.first, row.second), row.sums));
     compare_table("sales_shift", shifts.collect(), &totals.shifts, summary);

@@ -4,4 +4,6 @@ web::declare_rights! {
     ViewOverview { position: 10, roles: [HqAnalyst, Operator, StoreAdmin] },
     /// Close a store's business days.
     CloseDays { position: 110, roles: [StoreAdmin] },
+    /// Count a store's safe, bank its cash, and explain the differences of its drawers.
+    KeepCash { position: 115, roles: [StoreAdmin] },
 }

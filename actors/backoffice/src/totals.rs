@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 
 use chrono::{NaiveDate, Timelike};
 use compact_str::CompactString;
-use domain::books::{self, BookedReceipt, SalesFigures};
+use domain::books::{self, BookAccount, BookPosting, BookedReceipt, SalesFigures};
 use domain::receipt::ReceiptKind;
 use domain::receipt::account::MovementKind;
 use domain::receipt::off::OffBy;
@@ -80,6 +80,14 @@ impl Sums {
     }
 }
 
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, FromQueryResult)]
+pub(crate) struct ShiftSums {
+    pub(crate) receipts: i64,
+    pub(crate) net_sales: i64,
+    /// Receipts have left this in the drawer.
+    pub(crate) cash: i64,
+}
+
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct ItemSums {
     pub(crate) name: CompactString,
@@ -115,8 +123,8 @@ pub(crate) struct DayTotals {
     pub(crate) stores: BTreeMap<DayKey, SellerSums>,
     pub(crate) cashiers: BTreeMap<(DayKey, String), CashierSums>,
     pub(crate) hours: BTreeMap<(DayKey, i64, i64), SellerSums>,
-    /// They are by till and shift, and have only receipts and net sales.
-    pub(crate) shifts: BTreeMap<(DayKey, i64, i64), Sums>,
+    /// They are by till and shift.
+    pub(crate) shifts: BTreeMap<(DayKey, i64, i64), ShiftSums>,
     pub(crate) items: BTreeMap<DayKey, HashMap<CompactString, ItemSums>>,
     pub(crate) tenders: BTreeMap<(DayKey, String), TenderSums>,
     pub(crate) rates: BTreeMap<(DayKey, i64), Sums>,
@@ -158,7 +166,7 @@ impl DayTotals {
         let booked = receipt.booked(deposit_items);
         let postings = books::postings(&booked);
         self.postings.entry(day.clone()).or_default().add(&postings);
-        self.add_total(&day, receipt, &booked, SalesFigures::of(&postings));
+        self.add_total(&day, receipt, &booked, &postings);
         if let Some(word) = held_as(receipt) {
             // The row offsets the money, so that the ways of payment still add up to the sales.
             let sums = &mut self.tenders.entry((day.clone(), word.to_owned())).or_default().sums;
@@ -172,7 +180,8 @@ impl DayTotals {
     }
 
     /// Adds the receipt as a whole to its hour, its cashier, its store and its shift.
-    fn add_total(&mut self, day: &DayKey, receipt: &Receipt, booked: &BookedReceipt<'_>, sold: SalesFigures) {
+    fn add_total(&mut self, day: &DayKey, receipt: &Receipt, booked: &BookedReceipt<'_>, postings: &[BookPosting<'_>]) {
+        let sold = SalesFigures::of(postings);
         let kind = receipt.kind;
         let till = i64::from(receipt.till.0);
         let total = if receipt.moves_only_money() { 0 } else { receipt.total.minor() };
@@ -190,6 +199,8 @@ impl DayTotals {
         let shift = self.shifts.entry((day.clone(), till, i64::from(receipt.shift))).or_default();
         shift.receipts += 1;
         shift.net_sales += sold.net_sales.minor();
+        let in_cash = postings.iter().filter(|posting| posting.account == BookAccount::Cash);
+        shift.cash += in_cash.map(|posting| posting.amount.minor()).sum::<i64>();
 
         let discounts: i64 = receipt.lines.iter().filter(|line| !line.voided).map(manual_discounts).sum();
         match kind {
@@ -276,11 +287,10 @@ impl DayTotals {
     /// Returns the sums that take these out of the tables again.
     pub(crate) fn negated(mut self) -> DayTotals {
         self.stores.values_mut().chain(self.hours.values_mut()).for_each(SellerSums::negate);
-        self.shifts
-            .values_mut()
-            .chain(self.rates.values_mut())
-            .chain(self.customers.values_mut())
-            .for_each(Sums::negate);
+        self.rates.values_mut().chain(self.customers.values_mut()).for_each(Sums::negate);
+        for shift in self.shifts.values_mut() {
+            *shift = ShiftSums { receipts: -shift.receipts, net_sales: -shift.net_sales, cash: -shift.cash };
+        }
         self.postings.values_mut().for_each(DayPostings::negate);
         for tender in self.tenders.values_mut() {
             tender.sums.negate();

@@ -83,6 +83,18 @@ impl StoredChannel {
         }
     }
 
+    /// Returns what is wrong with the fields that can be judged one by one.
+    pub(crate) fn errors(&self) -> Vec<ValidationError> {
+        match self {
+            StoredChannel::Mail(mail) => {
+                let sender = mailbox("sender", &mail.sender).err();
+                [mail.host_and_port().err(), mail.credentials().err(), sender].into_iter().flatten().collect()
+            }
+            StoredChannel::Recipient(recipient) => Vec::from_iter(recipient.settings().err()),
+            StoredChannel::Webhook(hook) => hook.errors(),
+        }
+    }
+
     /// Returns settings that have nothing but this channel, or names the field that is wrong.
     pub(crate) fn settings(&self) -> Result<DispatchSettings, ValidationError> {
         let mut settings = DispatchSettings::default();
@@ -152,8 +164,7 @@ impl StoredRecipient {
 }
 
 impl StoredWebhook {
-    /// Returns what is wrong with the fields that can be judged one by one.
-    pub(crate) fn errors(&self) -> Vec<ValidationError> {
+    fn errors(&self) -> Vec<ValidationError> {
         let mut errors = ValidationErrors::default();
         errors.note(check_text("name", &self.name, NAME_CHARS_MAX));
         expect_that!(errors, !errors.0.is_empty() || is_webhook_name(&self.name), "name", "bad-webhook-name");

@@ -1,9 +1,11 @@
 //! Finds a receipt by its number for the site's search, and lists the latest purchases on a customer's page.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use chrono::{Datelike, Days, Months, NaiveDate};
+use domain::loyalty::phone;
 use domain::money::Money;
 use domain::serial_number::serial_number;
 use sea_orm::DbErr;
@@ -56,6 +58,7 @@ async fn for_search(page: &PanelPage, typed: &str) -> Result<Contribution, DbErr
 }
 
 async fn for_customer(page: &PanelPage, numbers: &[String], may_see_numbers: bool) -> Result<Contribution, DbErr> {
+    let numbers = &Vec::from_iter(BTreeSet::from_iter(numbers.iter().flat_map(|number| phone::spellings(number))));
     let mut latest = purchases(page, numbers).await?;
     latest.link.take_if(|_| !may_see_numbers);
     let mut answer = Contribution::of_panels(vec![latest]);
@@ -133,7 +136,8 @@ async fn purchases(page: &PanelPage, numbers: &[String]) -> Result<Panel, DbErr>
         let start = SearchCursor { day: visit.day, before_ms: i64::MAX };
         found.extend(search(&page.reader, &filter, start, PAGE_BUDGET).await?.receipts);
     }
-    found.sort_by_key(|loaded| Reverse(loaded.receipt.at));
+    found.sort_by_key(|loaded| Reverse((loaded.receipt.at, loaded.receipt.uid)));
+    found.dedup_by_key(|loaded| loaded.receipt.uid);
 
     let link = visits.first().map(|(number, visit)| {
         let from = (visit.day - Days::new(365)).to_string();

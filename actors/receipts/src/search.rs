@@ -188,8 +188,13 @@ impl ReceiptFilter {
     /// Returns the texts that every receipt that is sought contains.
     fn texts(&self) -> Vec<&str> {
         let code = if let Some(ItemFilter::Code(code)) = &self.goods { Some(code) } else { None };
-        let texts = [code, self.card.as_ref(), self.customer.as_ref(), self.group.as_ref()];
-        texts.into_iter().flatten().map(String::as_str).collect()
+        let texts = [code, self.card.as_ref(), self.group.as_ref()].into_iter().flatten().map(String::as_str);
+        // The forms of one phone differ in what stands before its national digits.
+        let customer = self.customer.as_deref().map(|number| {
+            let national = phone::national_digits(number).and_then(|digits| number.rfind(&digits));
+            &number[national.unwrap_or_default()..]
+        });
+        texts.chain(customer).collect()
     }
 
     /// Tells whether words are sought that no line has. A damaged receipt is not ruled out, so that it gets named.

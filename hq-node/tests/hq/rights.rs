@@ -19,6 +19,7 @@ const TABLE: &[(&str, &str, &[Role])] = &[
     ("UseAccounts", "pay with accounts", &[HqAdmin, Shop]),
     ("OperateScales", "operate scales", &[HqAdmin, Operator, StoreAdmin, Storekeeper]),
     ("CloseDays", "close business days", &[HqAdmin, StoreAdmin]),
+    ("KeepCash", "count the safe and bank cash", &[HqAdmin, StoreAdmin]),
     ("ManageLicence", "manage the licence", &[HqAdmin]),
     ("FreeSeats", "free licensed seats", &[HqAdmin, StoreAdmin]),
     ("OperateExchange", "operate the exchange", &[HqAdmin, StoreAdmin]),

@@ -26,7 +26,8 @@ const NEW_COLUMNS: [(&str, &[&str]); 9] = [
 const STATEMENTS: [&str; 9] = [
     "CREATE INDEX sales_store_unposted ON sales_store (business_day) WHERE net_sales IS NULL",
     "CREATE TABLE sales_shift (store TEXT NOT NULL, till BIGINT NOT NULL, shift BIGINT NOT NULL, business_day DATE NOT \
-     NULL, receipts BIGINT NOT NULL, net_sales BIGINT NOT NULL, PRIMARY KEY (store, till, shift, business_day)) {BY_KEY}",
+     NULL, receipts BIGINT NOT NULL, net_sales BIGINT NOT NULL, cash BIGINT NOT NULL, \
+     PRIMARY KEY (store, till, shift, business_day)) {BY_KEY}",
     "CREATE TABLE deposit_item (code TEXT NOT NULL PRIMARY KEY)",
     "CREATE TABLE posting_sum (business_day DATE NOT NULL, store TEXT NOT NULL, side TEXT NOT NULL, account TEXT NOT \
      NULL, name TEXT NOT NULL, rate BIGINT NOT NULL, receipts BIGINT NOT NULL, amount BIGINT NOT NULL, base BIGINT NOT \

@@ -311,7 +311,9 @@ impl ProcessShop {
         };
         let output = command.output().expect("the command runs");
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-        String::from_utf8(output.stdout).expect("a report is text")
+        // Only the columns of the first release are kept, because the head office may be of any.
+        let released = |row: &str| Vec::from_iter(row.split(',').take(6)).join(",") + "\n";
+        String::from_utf8_lossy(&output.stdout).lines().map(released).collect()
     }
 
     /// A report from the head office's API, if it answers.

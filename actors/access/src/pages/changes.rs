@@ -50,7 +50,7 @@ struct LogArea {
     undo_route: Option<&'static str>,
 }
 
-const AREAS: [LogArea; 24] = [
+const AREAS: [LogArea; 25] = [
     LogArea { name: "business", right: ViewStores, is_shared: true, undo_route: None },
     LogArea { name: "items", right: ViewCatalogue, is_shared: true, undo_route: Some("/catalogue/undo") },
     LogArea { name: "prices", right: ViewCatalogue, is_shared: false, undo_route: None },
@@ -67,6 +67,7 @@ const AREAS: [LogArea; 24] = [
     LogArea { name: "accounts", right: ViewAccounts, is_shared: false, undo_route: None },
     LogArea { name: "orders", right: ViewSales, is_shared: false, undo_route: None },
     LogArea { name: "receipt_days", right: ViewSales, is_shared: false, undo_route: None },
+    LogArea { name: "cash", right: ViewSales, is_shared: false, undo_route: None },
     LogArea { name: "online_orders", right: ViewSales, is_shared: false, undo_route: None },
     LogArea { name: "online-sales", right: ViewSales, is_shared: false, undo_route: None },
     LogArea { name: "reservations", right: ViewSales, is_shared: false, undo_route: None },

@@ -1,2 +1,3 @@
 right-ViewOverview = view the overview
 right-CloseDays = close business days
+right-KeepCash = count the safe and bank cash

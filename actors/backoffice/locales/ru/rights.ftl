@@ -1,2 +1,3 @@
 right-ViewOverview = просмотр сводки
 right-CloseDays = закрытие операционных дней
+right-KeepCash = пересчёт сейфа и сдача наличных в банк

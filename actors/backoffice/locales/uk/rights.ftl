@@ -1,2 +1,3 @@
 right-ViewOverview = перегляд зведення
 right-CloseDays = закриття операційних днів
+right-KeepCash = перерахунок сейфа та здавання готівки до банку

@@ -50,6 +50,7 @@ pub struct ReportTemplate<'a> {
 }
 
 pub struct ReportChart {
+    pub title: String,
     pub html: String,
     /// It says which bars were left out.
     pub note: Option<String>,

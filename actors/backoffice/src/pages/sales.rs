@@ -168,7 +168,8 @@ pub(super) fn chart(
     } else {
         charts::ranking(l10n, &points)
     };
-    Some(ReportChart { html: html?, note })
+    let title = l10n.tr(if data.column("net_sales").is_some() { "chart-title" } else { "column-taken" });
+    Some(ReportChart { title, html: html?, note })
 }
 
 pub async fn export(page: Page<ViewSales, TradeState>, query: Query<query::ReportQuery>) -> HttpResult {

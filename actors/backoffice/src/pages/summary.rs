@@ -27,19 +27,21 @@ pub(super) const PATH: &str = "/money";
 type SummaryPage = Page<ViewSales, TradeState>;
 
 #[derive(Default)]
-struct StatementRow {
-    label: String,
-    note: String,
-    href: String,
-    amount: String,
-    class: &'static str,
+pub(super) struct StatementRow {
+    pub(super) label: String,
+    pub(super) note: String,
+    pub(super) href: String,
+    pub(super) amount: String,
+    pub(super) class: &'static str,
 }
 
 /// A card with amounts that add up downwards.
-struct Statement {
-    title: String,
-    link: Option<PageLink>,
-    rows: Vec<StatementRow>,
+#[derive(Template)]
+#[template(path = "statement.html")]
+pub(super) struct Statement {
+    pub(super) title: String,
+    pub(super) link: Option<PageLink>,
+    pub(super) rows: Vec<StatementRow>,
 }
 
 #[derive(Template)]
@@ -137,10 +139,12 @@ fn usual_periods(
         ("period-month", this_month),
         ("period-last-month", SummaryPeriod::month_until(this_month.from - Days::new(1))),
     ];
+    // On the first of a month, today and the month are the same days.
+    let shown_label = periods.iter().find(|(_, period)| *period == shown).map(|(label, _)| *label);
     let switch = |(label, period): (&str, SummaryPeriod)| SwitchLink {
         label: l10n.tr(label),
         href: link(PATH, &period.of(stores), None),
-        here: period == shown,
+        here: Some(label) == shown_label,
     };
     periods.map(switch).into()
 }
@@ -226,16 +230,16 @@ impl SummaryView<'_> {
     fn taxes(&self) -> Statement {
         let l10n = &self.page.l10n;
         let row = |tax: &TaxLine<'_>| {
-            let name = if tax.name.is_empty() { l10n.word("unnamed_tax") } else { tax.name.to_owned() };
             let label = if tax.rate == VatRate::None {
                 l10n.word("untaxed")
             } else {
-                format!("{name} {} %", l10n.number(&tax.rate.to_string()))
+                format!("{} {} %", tax.name, l10n.number(&tax.rate.to_string()))
             };
             let note = l10n.tr_with("summary-tax-on", [("base", self.page.amount(tax.turnover).into())]);
             StatementRow { label, note, amount: self.page.amount(tax.amount), ..StatementRow::default() }
         };
-        let taxes = self.summary.taxes();
+        let unnamed = l10n.word("unnamed_tax");
+        let taxes = self.summary.taxes(&unnamed);
         let total = self.sum("total", taxes.iter().map(|tax| tax.amount).sum(), "total");
         Statement {
             title: l10n.word("charged_tax"),

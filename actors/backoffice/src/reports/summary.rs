@@ -71,13 +71,20 @@ impl MoneySummary {
         self.total(PostingSide::Paid, BookAccount::is_money)
     }
 
-    /// The highest rate of each tax comes first, and goods without tax last.
-    pub(crate) fn taxes(&self) -> Vec<TaxLine<'_>> {
-        let mut taxes = Vec::new();
+    /// The highest rate of each tax comes first, and goods without tax last. A tax without a name is `unnamed`.
+    pub(crate) fn taxes<'a>(&'a self, unnamed: &'a str) -> Vec<TaxLine<'a>> {
+        let mut taxes: Vec<TaxLine<'a>> = Vec::new();
         for PeriodRow { key, sums } in self.rows.iter().filter(|row| row.key.account == BookAccount::Tax.name()) {
             let turnover = Money::from_minor(sums.base - sums.held);
             let amount = Money::from_minor(-sums.amount);
-            taxes.push(TaxLine { name: &key.name, rate: VatRate::from_number(key.rate), turnover, amount });
+            let name = if key.name.is_empty() { unnamed } else { &key.name };
+            let rate = VatRate::from_number(key.rate);
+            if let Some(same) = taxes.iter_mut().find(|tax| tax.name == name && tax.rate == rate) {
+                same.turnover += turnover;
+                same.amount += amount;
+            } else {
+                taxes.push(TaxLine { name, rate, turnover, amount });
+            }
         }
         taxes.retain(|tax| !tax.turnover.is_zero() || !tax.amount.is_zero());
         taxes.sort_by_key(|tax| (tax.rate == VatRate::None, tax.name, std::cmp::Reverse(tax.rate)));

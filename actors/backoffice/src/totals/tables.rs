@@ -38,14 +38,8 @@ impl DayTotals {
 
         let mut rows: Vec<Value> = Vec::new();
         for (((day, store), till, shift), sums) in self.shifts {
-            rows.extend([
-                store.into(),
-                till.into(),
-                shift.into(),
-                day.into(),
-                sums.receipts.into(),
-                sums.net_sales.into(),
-            ]);
+            rows.extend([store.into(), till.into(), shift.into(), day.into()]);
+            rows.extend([sums.receipts, sums.net_sales, sums.cash].map(Value::from));
         }
         bulk::add(writes, &SALES_SHIFT, rows).await?;
 
@@ -131,7 +125,7 @@ const SALES_CASHIER: UpsertSpec = UpsertSpec::sums(
     ],
 );
 const SALES_SHIFT: UpsertSpec =
-    UpsertSpec::sums("sales_shift", &["store", "till", "shift", "business_day"], &["receipts", "net_sales"]);
+    UpsertSpec::sums("sales_shift", &["store", "till", "shift", "business_day"], &["receipts", "net_sales", "cash"]);
 
 const SALES_ITEM: UpsertSpec = UpsertSpec {
     replace: &["name"],

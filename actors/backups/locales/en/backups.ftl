@@ -249,3 +249,4 @@ word-changed-together = So many changes were made at once
 topic-suppliers = suppliers
 topic-setting-lists = lists of settings, such as label printers
 actions-unknown = not known
+topic-cash-entries = counts of safes, bankings and explanations of drawers

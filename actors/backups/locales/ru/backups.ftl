@@ -249,3 +249,4 @@ word-changed-together = Столько изменений сделано сра�
 topic-suppliers = поставщики
 topic-setting-lists = списки настроек, например принтеры этикеток
 actions-unknown = неизвестно
+topic-cash-entries = пересчёты сейфов, сдача наличных и объяснения расхождений

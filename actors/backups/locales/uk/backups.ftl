@@ -249,3 +249,4 @@ word-changed-together = Стільки змін зроблено одразу
 topic-suppliers = постачальники
 topic-setting-lists = списки налаштувань, як-от принтери етикеток
 actions-unknown = невідомо
+topic-cash-entries = перерахунки сейфів, здавання готівки та пояснення розбіжностей

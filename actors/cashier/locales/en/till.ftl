@@ -880,5 +880,6 @@ date-day-first = DD.MM.YYYY
 date-month-first = MM.DD.YYYY
 report-less-held = Less money held
 report-less-tax = Less tax
-report-less-rounding = Less rounding
+report-less-rounding = Cash rounding
 report-net-sales = Net sales
+report-takings = Takings

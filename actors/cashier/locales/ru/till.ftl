@@ -887,5 +887,6 @@ date-day-first = ДД.ММ.ГГГГ
 date-month-first = ММ.ДД.ГГГГ
 report-less-held = Минус предоплата и залог
 report-less-tax = Минус налог
-report-less-rounding = Минус округление
+report-less-rounding = Округление
 report-net-sales = Чистые продажи
+report-takings = Выручка

@@ -889,5 +889,6 @@ date-day-first = ДД.ММ.РРРР
 date-month-first = ММ.ДД.РРРР
 report-less-held = Мінус передплата й застава
 report-less-tax = Мінус податок
-report-less-rounding = Мінус округлення
+report-less-rounding = Округлення
 report-net-sales = Чисті продажі
+report-takings = Виторг

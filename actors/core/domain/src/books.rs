@@ -6,6 +6,7 @@
 //! - BK-3 Lines are judged, and not receipts: a gift card beside a loaf is money held, and the loaf is a sale.
 
 mod account;
+pub mod cash;
 mod figures;
 
 pub use account::{BookAccount, PostingSide};

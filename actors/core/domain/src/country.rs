@@ -182,6 +182,8 @@ pub struct CashDefaults {
     /// Cash payments are rounded to multiples of this; zero does not round.
     pub round_to: Money,
     pub round: RoundingDirection,
+    /// The owner hears of a count that is further from the books, unless they have set a limit of their own.
+    pub difference_max: Money,
 }
 
 /// The largest amounts that a cashier can type without being asked whether they are meant.

@@ -262,7 +262,9 @@ async function finishCell(input) {
   if (typed.trim() === "") return;
   input.closest("tr")?.setAttribute("data-scanned", typed);
   const others = [...(input.closest("tr")?.querySelectorAll("input") ?? [])].filter(({ type }) => type !== "hidden");
-  const next = others.find(({ name }) => name.endsWith(".quantity")) ?? others[others.indexOf(input) + 1];
+  const quantity = others.find(({ name }) => name.endsWith(".quantity"));
+  const next = quantity ?? others[others.indexOf(input) + 1];
+  if (quantity?.value === "" && BARCODE.test(typed)) quantity.value = "1";
   next?.focus();
   next?.select();
   const options = await fetchOptions(input.dataset.options ?? "", "find", [typed]);
@@ -298,13 +300,14 @@ function finishRow(input) {
   if (!row || !(next instanceof HTMLInputElement)) return;
   if (!BARCODE.test(scanned)) return next.focus();
 
-  const isQuantity = input.name.endsWith(".quantity");
-  const counted = keptText || (isQuantity ? "1" : "");
-  if (scanned === row.dataset.scanned) {
-    input.value = isQuantity && /^\d+$/.test(counted) ? String(Number(counted) + 1) : counted;
+  input.value = keptText;
+  const earlier = [...(row.parentElement?.children ?? [])].find((it) => it.getAttribute("data-scanned") === scanned);
+  const quantity = earlier?.querySelector("input[name$='.quantity']");
+  if (quantity instanceof HTMLInputElement && /^\d+$/.test(quantity.value)) {
+    quantity.value = String(Number(quantity.value) + 1);
     return input.select();
   }
-  input.value = counted;
+  if (earlier && !quantity) return input.select();
   const blank = [...(row.parentElement?.querySelectorAll("input") ?? [])].find(({ name, value }) => name === next.name && !value);
   if (!blank) return;
   fillIn(blank, { value: scanned, label: "", note: "" });

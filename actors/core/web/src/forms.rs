@@ -255,6 +255,9 @@ pub fn read_struct<T: DeserializeOwned>(l10n: &Localizer, fields: &[Field], sent
     serde_json::from_value(values.into()).map_err(|error| HttpError::against_rules(as_sentence(&error.to_string())))
 }
 
+/// A refusal names this many of the values that a list takes.
+const CHOICES_NAMED_MAX: usize = 30;
+
 /// Reads what a program has sent by the same rules as a form. A field that it leaves out gets its initial value,
 /// which for a list is its first choice.
 pub fn read_json(
@@ -282,6 +285,16 @@ pub fn read_json(
         };
         if !has_its_shape && !value.is_null() {
             return Err(HttpError::bad_request(format!("The field \"{}\" has a value of the wrong type.", field.name)));
+        }
+        if let (FieldKind::Choice(choices), Some(given)) = (&field.kind, value.as_str())
+            && !given.is_empty()
+            && !field.is_fixed()
+            && choices.iter().all(|choice| choice.value != given)
+        {
+            let known =
+                Vec::from_iter(choices.iter().take(CHOICES_NAMED_MAX).map(|choice| format!("{:?}", choice.value)));
+            let reason = format!("it takes one of {}", known.join(", "));
+            return Err(HttpError::invalid_field(l10n, &field.name, &field.label, &reason));
         }
         form_data.extend(fill(std::slice::from_ref(field), &serde_json::json!({ &field.name: value })));
     }

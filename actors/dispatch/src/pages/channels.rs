@@ -211,10 +211,11 @@ impl RecordBook for SavedReports {
             typed["secret"] = if stored.is_null() { new_secret()?.into() } else { stored["secret"].clone() };
         }
         let channel: StoredChannel = serde_json::from_value(typed).map_err(HttpError::internal)?;
-        if let StoredChannel::Webhook(hook) = &channel
-            && !hook.errors().is_empty()
-        {
-            return Err(forms::refuse_invalid(&page.l10n, &kind.fields(&page.l10n, true), &hook.errors()));
+        let errors = channel.errors();
+        if !errors.is_empty() {
+            return Err(HttpError::of_fields(
+                errors.iter().map(|invalid| refusal(&page.l10n, kind, invalid)).collect(),
+            ));
         }
         channel.settings().map_err(|invalid| refusal(&page.l10n, kind, &invalid))?;
         Ok(RecordState { id: channel.id(), stored: json!(channel) })

@@ -161,7 +161,8 @@ fn alarms_receipts_and_saved_reports_arrive_and_outlive_a_refusal_and_a_crash() 
         }
         // The report is made a day late, and is still about the day before it was due.
         shop.run(r#"{"do":"settle","at":"2026-06-10T06:00:00+03:00"}"#).await;
-        let rows = "store,receipts,sales,returns,net,vat\nS2,1,349.00,0.00,349.00,62.93\n";
+        let rows = "store,receipts,sales,returns,net,vat,sale_receipts,gross_sales,goods_discounts,goods_returns,net_sales,tax\n\
+                    S2,1,349.00,0.00,349.00,62.93,1,286.07,0.00,0.00,286.07,62.93\n";
         let files = got("own@example.com").await["files"].take();
         assert_eq!(
             files["sales-2026-06-08-2026-06-08.csv"].as_str().map(|it| it.replace('\r', "")).as_deref(),

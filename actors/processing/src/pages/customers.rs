@@ -1,9 +1,9 @@
 //! All customers: a search, sums of their money and points, and a form for a new one.
 
-use domain::loyalty::phone;
 use std::collections::BTreeMap;
 
 use actix_web::web::Query;
+use domain::loyalty::phone;
 use domain::money::Money;
 use domain::tender::Wallet;
 use serde::Deserialize;
@@ -20,8 +20,9 @@ use web::rights::ViewAccounts;
 use web::texts::Localizer;
 
 use super::customer::customer_title;
+use super::refused::LocalizedReason;
 use super::{
-    AccountsState, ListQuery, PATH, SCANNED_AT_ONCE, change, customer_path, field, file_response, filled, flash_for,
+    AccountsState, ListQuery, PATH, SCANNED_AT_ONCE, ask, customer_path, field, file_response, filled, flash_for,
     list_localizer, list_section, log, query_root, render, rule_refusal,
 };
 use crate::desk::changes::{ChangeError, NewCustomer, open};
@@ -29,6 +30,7 @@ use crate::desk::notation::Notation;
 use crate::desk::tables;
 use crate::desk::words::{MONEY_ASSET, birthday};
 use crate::machine::customer::{Customer, CustomerWallet};
+use crate::machine::root::PeopleError;
 use crate::machine::root::views::AccountTotals;
 use crate::machine::root::{RequestState, Root};
 use crate::recovery::DeskChange;
@@ -220,12 +222,28 @@ fn parse_customer(sent: &NewCustomerForm, notation: Notation) -> Result<NewCusto
     })
 }
 
+/// This form has a card and a phone where others have one number.
+fn new_customer_refusal(l10n: &Localizer, sent: &NewCustomerForm, error: &ChangeError) -> HttpError {
+    let is_phone = match error {
+        ChangeError::People(PeopleError::NumberTaken(number, _)) => phone::same(number, &sent.phone),
+        ChangeError::People(PeopleError::BadNumber) => filled(&sent.card).is_none(),
+        ChangeError::People(PeopleError::UnknownNumber(_)) => {
+            return HttpError::about_field("brought_by", &error.message(l10n));
+        }
+        _ => return rule_refusal(l10n, error),
+    };
+    HttpError::about_field(if is_phone { "phone" } else { "card" }, &error.message(l10n))
+}
+
 pub(super) async fn add(
     page: Page<ChangeAccounts, AccountsState>,
     FormBody(sent): FormBody<Lenient<NewCustomerForm>>,
 ) -> HttpResult {
     let opened = match parse_customer(&sent, Notation::of(&page.site.directory())) {
-        Ok(wanted) => change(&page, Vec::new(), move |root, now| open(root, wanted, now)).await,
+        Ok(wanted) => {
+            let opened = ask(&page, Vec::new(), move |root, now| open(root, wanted, now)).await?;
+            opened.map_err(|error| new_customer_refusal(&page.l10n, &sent, &error))
+        }
         Err(errors) => Err(HttpError::of_fields(errors.iter().map(|error| rule_refusal(&page.l10n, error)).collect())),
     };
     match opened {

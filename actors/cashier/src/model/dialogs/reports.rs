@@ -29,14 +29,16 @@ pub(super) fn report(report: &InfoDialog, from: usize, texts: &ScreenTexts, now:
         InfoDialog::X { totals, open_checks, printout } => {
             let mut rows = printout_rows(printout.as_ref(), "paper-report-missing", texts);
             rows.extend(open_check_rows(open_checks, texts));
-            rows.extend(totals_rows(totals, texts));
+            rows.extend(drawer_rows(totals, texts));
+            rows.extend(net_sales_rows(totals, texts));
             (texts.tr_with("report-x", [("n", totals.shift.into())]), rows, NARROW)
         }
         InfoDialog::Z { totals, open_checks, over_short, printout } => {
             let mut rows = printout_rows(printout.as_ref(), "paper-report-later", texts);
             rows.extend(open_check_rows(open_checks, texts));
-            rows.extend(totals.iter().flat_map(|totals| totals_rows(totals, texts)));
+            rows.extend(totals.iter().flat_map(|totals| drawer_rows(totals, texts)));
             rows.extend(over_short.map(|amount| over_short_row(amount, texts)));
+            rows.extend(totals.iter().flat_map(|totals| net_sales_rows(totals, texts)));
             (texts.tr("report-z"), rows, NARROW)
         }
         InfoDialog::Count { counted, over_short, causes } => {
@@ -222,7 +224,8 @@ fn receipt_rows(receipt: &Receipt, texts: &ScreenTexts) -> Vec<DialogRow> {
     rows
 }
 
-fn totals_rows(totals: &ShiftTotals, texts: &ScreenTexts) -> Vec<DialogRow> {
+/// These come first, so that a small terminal shows the count without scrolling.
+fn drawer_rows(totals: &ShiftTotals, texts: &ScreenTexts) -> Vec<DialogRow> {
     let counted = |key, n: u64, amount| DialogRow::Sum {
         left: texts.tr_with(key, [("n", n.into())]),
         right: texts.money(amount),
@@ -234,16 +237,10 @@ fn totals_rows(totals: &ShiftTotals, texts: &ScreenTexts) -> Vec<DialogRow> {
         DialogRow::Blank,
     ];
     rows.extend(totals.tenders.iter().map(|total| sum(texts, &tender_key(total.tender), total.sales - total.returns)));
-    rows.extend(totals.way_to_sales().into_iter().map(|row| sum(texts, row.key, row.amount)));
     if !totals.tips.is_empty() {
         rows.push(sum(texts, "report-tips", totals.tips.iter().map(|(_, tips)| *tips).sum()));
     }
 
-    let taxes = taxes::of_shift(totals, texts);
-    if !taxes.is_empty() {
-        rows.push(DialogRow::Blank);
-    }
-    rows.extend(taxes.into_iter().map(|row| tax_row(row, texts)));
     rows.extend([
         DialogRow::Blank,
         sum(texts, "report-float", totals.float),
@@ -251,6 +248,22 @@ fn totals_rows(totals: &ShiftTotals, texts: &ScreenTexts) -> Vec<DialogRow> {
         sum(texts, "report-cash-out", totals.cash_out),
         sum(texts, "cash-expected", totals.cash_expected),
     ]);
+    rows
+}
+
+fn net_sales_rows(totals: &ShiftTotals, texts: &ScreenTexts) -> Vec<DialogRow> {
+    let mut rows = Vec::new();
+    let steps = totals.way_to_sales();
+    if !steps.is_empty() {
+        rows.extend([DialogRow::Blank, sum(texts, "report-takings", totals.sales - totals.returns)]);
+    }
+    rows.extend(steps.into_iter().map(|row| sum(texts, row.key, row.amount)));
+
+    let taxes = taxes::of_shift(totals, texts);
+    if !taxes.is_empty() {
+        rows.push(DialogRow::Blank);
+    }
+    rows.extend(taxes.into_iter().map(|row| tax_row(row, texts)));
     rows
 }
 

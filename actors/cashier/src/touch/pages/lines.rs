@@ -60,7 +60,7 @@ fn shown_line(source: &PageSource<'_>, repeats: &[&ReceiptLine]) -> ShownLine {
     let prices = source.screen.closed.as_ref().map_or(view.tax.prices, |closed| closed.price_vat());
     let quantity: Quantity = repeats.iter().map(|line| line.quantity).sum();
     let sum: Money = repeats.iter().map(|line| line.shelf_amount(prices) - line.taxed().rounding()).sum();
-    let saving: Money = repeats.iter().map(|line| line.discount - line.taxed().rounding()).sum();
+    let saving: Money = repeats.iter().map(|line| line.discount + line.taxed().rounding()).sum();
     let price = source.price(line.unit_price);
     let note = if !line.unit.is_piece() {
         format!("{} × {price}", texts.measure(quantity, line.unit))

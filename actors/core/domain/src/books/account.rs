@@ -37,6 +37,13 @@ pub enum BookAccount {
     /// The two receipts of an exchange leave nothing in it.
     Exchange,
     Rounding,
+    Safe,
+    /// This cash has left for the bank.
+    InTransit,
+    Bank,
+    PaidIn,
+    PaidOut,
+    OverShort,
 }
 
 /// Both sides of a receipt have the same total.
@@ -45,6 +52,8 @@ pub enum BookAccount {
 pub enum PostingSide {
     Charged,
     Paid,
+    /// Cash has changed its place without a receipt.
+    Moved,
 }
 
 impl BookAccount {

@@ -76,6 +76,9 @@ async fn save<B: RecordBook>(
         let Some(shown) = sheet.values.get(&field.name).filter(|_| subject.before.is_none() || field.is_fixed()) else {
             continue;
         };
+        if (shown.is_null() || shown == "") && !field.is_fixed() {
+            continue;
+        }
         if sent.entry(&field.name).or_insert_with(|| shown.clone()) != shown && field.is_fixed() {
             return Err(HttpError::against_rules(format!("The field \"{}\" cannot change.", field.name)).into());
         }

@@ -74,5 +74,5 @@ example-chocolate = Dark chocolate
 example-beans = Café crème beans
 report-less-held = Less money held
 report-less-tax = Less tax
-report-less-rounding = Less rounding
+report-less-rounding = Cash rounding
 report-net-sales = Net sales

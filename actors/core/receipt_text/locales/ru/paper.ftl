@@ -74,5 +74,5 @@ example-chocolate = Тёмный шоколад
 example-beans = Кофе в зёрнах
 report-less-held = Минус предоплата и залог
 report-less-tax = Минус налог
-report-less-rounding = Минус округление
+report-less-rounding = Округление
 report-net-sales = Чистые продажи

@@ -74,5 +74,5 @@ example-chocolate = Чорний шоколад
 example-beans = Кава в зернах
 report-less-held = Мінус передплата й застава
 report-less-tax = Мінус податок
-report-less-rounding = Мінус округлення
+report-less-rounding = Округлення
 report-net-sales = Чисті продажі

@@ -1,0 +1,84 @@
+cash-about = From the drawer to the bank.
+cash-choose-store = Choose a store
+cash-in-drawers = In drawers
+cash-tills-open = { $count ->
+    [0] No till is open
+    [one] One till is open
+   *[other] { $count } tills are open
+}
+cash-in-safe = In the safe
+cash-in-safe-now = In the safe now
+cash-counted = Counted { $when }
+cash-never-counted = Not counted yet
+cash-count-first = Count the safe once. From then on its balance follows every float, pickup and closing count.
+cash-sent = Sent to the bank
+cash-to-confirm = { $count ->
+    [0] Nothing to confirm
+   *[other] { $count } to confirm
+}
+cash-drawers = Drawers
+cash-all-drawers = All drawers
+cash-no-drawers = No shift was open in the last seven days.
+cash-drawer = Drawer
+cash-float = Float
+cash-came-in = Cash in
+cash-went-out = Cash out
+cash-result = Result
+cash-open = Open
+cash-exact = Exact
+cash-not-counted = Not counted
+cash-short = { $amount } short
+cash-over = { $amount } over
+cash-safe = Safe
+cash-history = History
+cash-remarks = Confirmations and explanations
+cash-what = What
+cash-who = Who
+cash-line-count = Counted
+cash-line-float = Floats
+cash-line-loan = Loans to tills
+cash-line-pickup = Pickups
+cash-line-closing = Drawers at closing
+cash-line-banking = To the bank
+cash-line-from-bank = Change from the bank
+cash-line-paid-out = Paid out of the safe
+cash-line-arrival = Arrived at the bank
+cash-line-explanation = Drawer recounted or explained
+cash-title-count = Count the safe
+cash-title-banking = Bank cash
+cash-title-arrival = Confirm it arrived
+cash-title-other = Put in or take out
+cash-title-explanation = Recount or explain
+cash-count-help = Count all cash that is not in an open till. Include what you left in closed drawers.
+cash-expected = { $expected } expected, { $counted } counted
+cash-amount-count = Counted
+cash-amount-banking = Amount
+cash-amount-arrival = The bank credited
+cash-amount-other = Amount
+cash-amount-explanation = A second count found
+cash-note-count = Note
+cash-note-banking = Bag or slip number
+cash-note-arrival = Note
+cash-note-other = What for
+cash-note-explanation = What happened
+cash-when = When, if not now
+cash-save = Save
+cash-saved = The entry is saved.
+cash-agrees = The amount agrees with the books.
+cash-void = Void
+cash-void-sure = Void this entry?
+cash-voided = The entry is void. The log of changes keeps it.
+cash-drawer-differs = { $till } closed { $result }
+cash-drawer-advice = Count the drawer again, and look for a pickup or a payment that was not keyed.
+cash-safe-differs = The safe was { $result }
+cash-arrival-differs = A banking arrived { $result }
+cash-difference-advice = Check that every banking and payment was entered. If the amount was mistyped, void it and enter it again.
+cash-not-arrived = { $amount } left for the bank over a week ago
+cash-not-arrived-advice = Find it on your bank statement, and confirm the amount.
+cash-no-store = There is no such store.
+cash-no-entry = There is no such entry.
+bad-cash-zero = it must be more than zero
+bad-cash-time = it must be within the last { $max } days
+bad-cash-banking = this store has no such banking
+bad-cash-drawer = this store has no such closed shift
+bad-cash-about = only an arrival or an explanation has it

@@ -1,0 +1,237 @@
+//! Checks and stores what the office enters about cash. A wrong entry is voided, and never changed.
+
+use std::ops::RangeInclusive;
+
+use chrono::{NaiveDateTime, TimeDelta};
+use db::changes::{self, LoggedChange};
+use db::database::Database;
+use db::trail::Redo;
+use db::{Executor, QueryExt, SelectExt};
+use domain::expect_that;
+use domain::limits::AMOUNT_MAX;
+use domain::money::Money;
+use domain::validation::{ValidationError, ValidationErrors, check_amount, check_text};
+use domain::word::word_of;
+use migrations::trade::cash_entry::{ActiveModel, Column, Entity, Model};
+use program::feature::NodeContext;
+use program::records::Author;
+use program::recovery::RedoOutcome;
+use runtime::clock::Clock;
+use schemars::JsonSchema;
+use sea_orm::sea_query::{Expr, OnConflict};
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Select};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use strum::VariantArray;
+use uuid::Uuid;
+
+use super::drawers;
+use super::safe::SafeBook;
+
+/// Its entries in the log of changes have this area.
+pub(crate) const AREA: &str = "cash";
+const REDO: &str = "cash_entry";
+const NOTE_CHARS_MAX: usize = 200;
+/// An earlier time has most likely a mistyped month or year.
+const BACKDATED_MAX: TimeDelta = TimeDelta::days(31);
+/// One query reads no more.
+const ENTRIES_MAX: u64 = 20_000;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, VariantArray)]
+#[serde(rename_all = "snake_case")]
+#[schemars(inline)]
+pub(crate) enum CashEntryKind {
+    /// The safe holds this amount.
+    Count,
+    /// It has left the safe for the bank.
+    Banking,
+    /// The bank has credited this amount for the banking whose id is `about`.
+    Arrival,
+    FromBank,
+    /// It was paid out of the safe. The note says what for.
+    PaidOut,
+    /// It has a note on the drawer `about`, or what a second count has found there.
+    Explanation,
+}
+
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(inline)]
+pub(crate) struct NewCashEntry {
+    pub(crate) store: String,
+    pub(crate) kind: CashEntryKind,
+    /// Only an explanation may lack it.
+    #[serde(default)]
+    pub(crate) amount: Option<Money>,
+    /// It is by the store's clock, and at most 31 days ago. Without it the entry is made for this moment.
+    #[serde(default)]
+    pub(crate) at: Option<NaiveDateTime>,
+    #[serde(default)]
+    pub(crate) note: String,
+    /// It is the id of a banking, or a drawer as "TILL/SHIFT".
+    #[serde(default)]
+    pub(crate) about: String,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+pub(crate) struct CashEntry {
+    pub(crate) id: String,
+    pub(crate) store: String,
+    pub(crate) kind: CashEntryKind,
+    pub(crate) at_ms: i64,
+    pub(crate) amount: Option<Money>,
+    pub(crate) note: String,
+    pub(crate) about: String,
+    pub(crate) who: String,
+    /// A count or an arrival was this much above the books when it was entered.
+    pub(crate) difference: Option<Money>,
+    pub(crate) is_void: bool,
+}
+
+#[derive(Debug, derive_more::From)]
+pub(crate) enum CashEntryError {
+    Invalid(Vec<ValidationError>),
+    Database(DbErr),
+}
+
+impl CashEntry {
+    fn of_row(row: Model) -> Result<CashEntry, DbErr> {
+        let Model { id, store, at_ms, kind, amount, note, about, who, difference, is_void } = row;
+        let known = CashEntryKind::VARIANTS.iter().copied().find(|known| word_of(known) == kind);
+        let kind = known.ok_or_else(|| DbErr::Custom(format!("the cash entry {id} has the unknown kind {kind}")))?;
+        let amount = amount.map(Money::from_minor);
+        let difference = difference.map(Money::from_minor);
+        Ok(CashEntry { id, store, kind, at_ms, amount, note, about, who, difference, is_void })
+    }
+
+    async fn put(&self, db: &dyn Executor) -> Result<(), DbErr> {
+        let CashEntry { id, store, kind, at_ms, amount, note, about, who, difference, is_void } = self.clone();
+        let kind = word_of(&kind).to_owned();
+        let amount = amount.map(Money::minor);
+        let difference = difference.map(Money::minor);
+        let row = ActiveModel::from(Model { id, store, at_ms, kind, amount, note, about, who, difference, is_void });
+        let voiding = OnConflict::column(Column::Id).update_column(Column::IsVoid).to_owned();
+        Entity::insert(row).on_conflict(voiding).execute(db).await.map(drop)
+    }
+
+    async fn commit(&self, database: &Database, author: Author<'_>) -> Result<(), DbErr> {
+        let kind = word_of(&self.kind);
+        let fields = json!({ "kind": kind, "amount": self.amount, "note": self.note });
+        let change = if self.is_void {
+            LoggedChange::between(AREA, &self.store, &fields, &Value::Null)
+        } else {
+            LoggedChange::between(AREA, &self.store, &Value::Null, &fields)
+        };
+        let change = LoggedChange { store: self.store.clone(), ..change };
+
+        let transaction = database.begin().await?;
+        self.put(&transaction).await?;
+        let redo = Redo::of_record(REDO, &self.id, self);
+        changes::write(&transaction, author.who, author.at_ms, [change.redone_by(redo)]).await?;
+        transaction.commit().await
+    }
+}
+
+/// Selects the entries that are not void, in the order of their times.
+pub(crate) fn live() -> Select<Entity> {
+    Entity::find().filter(Column::IsVoid.eq(false)).order_by_asc(Column::AtMs).order_by_asc(Column::Id)
+}
+
+pub(crate) fn of_kind(kind: CashEntryKind) -> Select<Entity> {
+    live().filter(Column::Kind.eq(word_of(&kind)))
+}
+
+pub(crate) async fn read(db: &dyn Executor, select: Select<Entity>) -> Result<Vec<CashEntry>, DbErr> {
+    select.limit(ENTRIES_MAX).fetch_all(db).await?.into_iter().map(CashEntry::of_row).collect()
+}
+
+pub(crate) async fn find(db: &dyn Executor, id: &str) -> Result<Option<CashEntry>, DbErr> {
+    Entity::find_by_id(id).fetch_optional(db).await?.map(CashEntry::of_row).transpose()
+}
+
+/// Lists the bankings of these times that nobody has confirmed, the oldest first.
+pub(crate) async fn in_transit(
+    db: &dyn Executor,
+    store: Option<&str>,
+    times: RangeInclusive<i64>,
+) -> Result<Vec<CashEntry>, DbErr> {
+    let unconfirmed = "NOT EXISTS (SELECT 1 FROM cash_entry a WHERE a.store = cash_entry.store \
+                       AND a.about = cash_entry.id AND NOT a.is_void)";
+    let select = of_kind(CashEntryKind::Banking)
+        .filter(Column::AtMs.between(*times.start(), *times.end()))
+        .filter(Expr::cust(unconfirmed));
+    read(db, store.into_iter().fold(select, |select, store| select.filter(Column::Store.eq(store)))).await
+}
+
+/// `clock` is the store's. Whoever calls it has checked that the store exists and is the visitor's.
+pub(crate) async fn add(
+    database: &Database,
+    clock: &Clock,
+    author: Author<'_>,
+    new: NewCashEntry,
+) -> Result<CashEntry, CashEntryError> {
+    let reader = &database.reader;
+    let NewCashEntry { store, kind, amount, at, note, about } = new;
+    let note = note.trim().to_owned();
+    let mut errors = ValidationErrors::default();
+    let at_ms = errors.note(moment_of(clock, at));
+    match amount {
+        Some(amount) => errors.note(check_amount("amount", amount, AMOUNT_MAX)),
+        None => expect_that!(errors, kind == CashEntryKind::Explanation, "amount", "bad-empty"),
+    }
+    let moves_cash = matches!(kind, CashEntryKind::Banking | CashEntryKind::FromBank | CashEntryKind::PaidOut);
+    expect_that!(errors, !moves_cash || amount != Some(Money::ZERO), "amount", "bad-cash-zero");
+    let needs_note = kind == CashEntryKind::PaidOut || (kind == CashEntryKind::Explanation && amount.is_none());
+    if needs_note || !note.is_empty() {
+        errors.note(check_text("note", &note, NOTE_CHARS_MAX));
+    }
+
+    let mut expected = None;
+    match kind {
+        CashEntryKind::Arrival => {
+            let banking = find(reader, &about).await?;
+            let is_banking = |it: &CashEntry| it.kind == CashEntryKind::Banking && it.store == store && !it.is_void;
+            expected = banking.filter(is_banking).and_then(|banking| banking.amount);
+            expect_that!(errors, expected.is_some(), "about", "bad-cash-banking");
+        }
+        CashEntryKind::Explanation => {
+            expect_that!(errors, drawers::is_closed(reader, &store, &about).await?, "about", "bad-cash-drawer");
+        }
+        _ => expect_that!(errors, about.is_empty(), "about", "bad-cash-about"),
+    }
+    errors.or(())?;
+    if kind == CashEntryKind::Count {
+        expected = SafeBook::read(reader, &store, at_ms).await?.balance_at(at_ms);
+    }
+
+    let difference = amount.zip(expected).map(|(amount, expected)| amount - expected);
+    let id = Uuid::now_v7().to_string();
+    let who = author.who.to_owned();
+    let entry = CashEntry { id, store, kind, at_ms, amount, note, about, who, difference, is_void: false };
+    entry.commit(database, author).await?;
+    Ok(entry)
+}
+
+fn moment_of(clock: &Clock, typed: Option<NaiveDateTime>) -> Result<i64, ValidationError> {
+    let now = clock.now();
+    let Some(typed) = typed else { return Ok(now.timestamp_millis()) };
+    let is_recent = (now.naive_local() - BACKDATED_MAX..=now.naive_local()).contains(&typed);
+    domain::require!(is_recent, "at", "bad-cash-time", max = BACKDATED_MAX.num_days());
+    Ok(clock.instant_of(typed).map_err(|skipped| skipped.for_field("at"))?.timestamp_millis())
+}
+
+/// Voiding it again changes nothing.
+pub(crate) async fn void(database: &Database, author: Author<'_>, entry: CashEntry) -> Result<(), DbErr> {
+    if entry.is_void {
+        return Ok(());
+    }
+    CashEntry { is_void: true, ..entry }.commit(database, author).await
+}
+
+pub(crate) fn redo_after_restores(context: &NodeContext) {
+    let writer = context.database.writer.clone();
+    context.restore_steps.redo(REDO, async move |entry: CashEntry| {
+        entry.put(&writer).await?;
+        Ok(RedoOutcome::Done)
+    });
+}

@@ -1,0 +1,149 @@
+//! The dialog in which an entry about cash is made.
+
+use askama::Template;
+use chrono::NaiveDateTime;
+use domain::money::Money;
+use domain::word::word_of;
+use serde::Deserialize;
+use strum::VariantArray;
+use web::address::with_query;
+use web::body::FormBody;
+use web::forms::lenient::Lenient;
+use web::forms::{Field, FieldKind, FormError, FormState, choice, read_struct};
+use web::http_error::{HttpError, HttpResult};
+use web::page::Page;
+use web::page_layout::redirect;
+use web::texts::Localizer;
+
+use super::{CashPage, CashState, PATH, add_entry, address, overview};
+use crate::cash::entries::{CashEntry, CashEntryKind, NewCashEntry};
+use crate::rights::KeepCash;
+
+/// It is the query of the page, and the hidden part of the form.
+#[derive(Default, Deserialize)]
+pub(super) struct EntryChoice {
+    pub(super) store: String,
+    /// The dialog of this kind is open.
+    kind: String,
+    pub(super) about: String,
+    /// It is the id of the entry that was just made.
+    pub(super) made: String,
+}
+
+impl EntryChoice {
+    pub(super) fn of_store(store: &str) -> EntryChoice {
+        EntryChoice { store: store.to_owned(), ..EntryChoice::default() }
+    }
+
+    pub(super) fn kind(&self) -> Option<CashEntryKind> {
+        CashEntryKind::VARIANTS.iter().copied().find(|kind| word_of(kind) == self.kind)
+    }
+}
+
+#[derive(Deserialize)]
+struct TypedEntry {
+    amount: Option<Money>,
+    at: Option<NaiveDateTime>,
+    #[serde(default)]
+    note: String,
+}
+
+#[derive(Template)]
+#[template(path = "cash_dialog.html")]
+pub(super) struct EntryDialog<'a> {
+    form: &'a FormState,
+    choice: &'a EntryChoice,
+    title: String,
+    /// It names the banking or the drawer.
+    subject: String,
+    back: String,
+    fields: Vec<Field>,
+    /// The form has a field of its own for the kind.
+    asks_kind: bool,
+}
+
+pub(super) fn dialog_address(store: &str, kind: CashEntryKind, about: &str) -> String {
+    with_query(PATH, [("store", store), ("kind", word_of(&kind)), ("about", about)])
+}
+
+fn is_other(kind: CashEntryKind) -> bool {
+    matches!(kind, CashEntryKind::FromBank | CashEntryKind::PaidOut)
+}
+
+fn text_key(part: &str, kind: CashEntryKind) -> String {
+    format!("cash-{part}-{}", if is_other(kind) { "other" } else { word_of(&kind) })
+}
+
+fn fields(form: &FormState, kind: CashEntryKind) -> Vec<Field> {
+    let amount = text_key("amount", kind);
+    let note = text_key("note", kind);
+    if kind == CashEntryKind::Explanation {
+        return vec![
+            form.optional_field("amount", &amount, FieldKind::Amount),
+            form.field("note", &note, FieldKind::Text).optional(),
+        ];
+    }
+
+    let mut fields = Vec::new();
+    if is_other(kind) {
+        let kinds = [CashEntryKind::FromBank, CashEntryKind::PaidOut].map(|kind| word_of(&kind));
+        let choices = kinds.map(|kind| choice(kind, entry_name(&form.l10n, kind)));
+        fields.push(form.field("kind", "cash-what", FieldKind::Choice(choices.into())));
+    }
+    let note = if is_other(kind) {
+        form.field("note", &note, FieldKind::Text).optional()
+    } else {
+        form.optional_field("note", &note, FieldKind::Text)
+    };
+    fields.extend([form.field("amount", &amount, FieldKind::Amount), note]);
+    fields.extend((kind != CashEntryKind::Arrival).then(|| form.optional_field("at", "cash-when", FieldKind::Moment)));
+    fields
+}
+
+/// `kind` is the word of an entry's kind, or of a line in the safe's book.
+pub(super) fn entry_name(l10n: &Localizer, kind: &str) -> String {
+    l10n.tr(&format!("cash-line-{}", kind.trim_start_matches("safe_").replace('_', "-")))
+}
+
+impl<'a> EntryDialog<'a> {
+    pub(super) fn new(
+        form: &'a FormState,
+        choice: &'a EntryChoice,
+        kind: CashEntryKind,
+        subject: String,
+    ) -> EntryDialog<'a> {
+        EntryDialog {
+            form,
+            choice,
+            title: form.l10n.tr(&text_key("title", kind)),
+            subject,
+            back: address(PATH, &choice.store),
+            fields: fields(form, kind),
+            asks_kind: is_other(kind),
+        }
+    }
+}
+
+pub(super) async fn submit(
+    page: Page<KeepCash, CashState>,
+    FormBody(sent): FormBody<Lenient<EntryChoice>>,
+) -> HttpResult {
+    let page = page.erase_right();
+    let kind = sent.kind().ok_or_else(|| HttpError::bad_request(page.tr("cash-no-entry")))?;
+    let form = FormState::new(page.l10n, sent.pairs.clone());
+    match save(&page, &sent, kind, &form).await {
+        Ok(entry) => Ok(redirect(&with_query(PATH, [("store", entry.store.as_str()), ("made", &entry.id)]))),
+        Err(error) => overview::render(&page, &sent, form.refused(error)).await,
+    }
+}
+
+async fn save(
+    page: &CashPage,
+    choice: &EntryChoice,
+    kind: CashEntryKind,
+    form: &FormState,
+) -> Result<CashEntry, FormError> {
+    let TypedEntry { amount, at, note } = read_struct(&page.l10n, &fields(form, kind), &form.values)?;
+    let store = choice.store.clone();
+    add_entry(page, NewCashEntry { store, kind, amount, at, note, about: choice.about.clone() }).await
+}

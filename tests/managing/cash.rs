@@ -1,0 +1,69 @@
+//! Cash is followed from the drawers to the safe and the bank, and the owner hears of what is missing.
+
+use reqwest::Method;
+use sandbox::in_system;
+use sandbox::shop::Shop;
+use sandbox::visitor::Visitor;
+use serde_json::{Value, json};
+
+const PAGE: &str = "/money/cash";
+
+/// The drawer begins with 5,000.00, and should end with 5,000.00 + 349.00 - 2,000.00 - 49.00 = 3,300.00.
+const MORNING: &str = r#"{"do":"sell","code":"COFFEE"}
+{"do":"pay","tender":"cash","amount":"500.00"}
+{"do":"cash_out","amount":"2000.00","kind":"pickup","reason":"to the safe","approver":"9"}
+{"do":"cash_out","amount":"49.00","kind":"paid_out","reason":"milk","approver":"9"}
+{"do":"settle"}"#;
+const EVENING: &str = r#"{"do":"close_shift","at":"2026-06-01T18:00:00+03:00","counted":"2700.00","expect":{"over_short":"-600.00"}}
+{"do":"settle"}"#;
+
+async fn enter(owner: &Visitor, kind: &str, fields: &[(&str, &str)]) -> Result<String, String> {
+    owner.post(PAGE, &[&[("store", "S1"), ("kind", kind)], fields].concat()).await
+}
+
+async fn safe(owner: &Visitor) -> Value {
+    owner.json("/api/v1/cash?store=S1").await
+}
+
+#[test]
+fn a_short_drawer_a_short_safe_and_a_short_banking_reach_the_inbox() {
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        shop.run(MORNING).await;
+        let owner = shop.visitor("admin").await;
+        assert!(owner.page(PAGE).await.contains("In drawers</dt><dd>3,300.00"));
+        assert_eq!(safe(&owner).await["balance"], Value::Null);
+        enter(&owner, "count", &[("amount", "8,000.00"), ("at", "2026-06-01T07:00")]).await.unwrap();
+        assert_eq!(safe(&owner).await["balance"], "5000.00", "less the float, and with the pickup");
+
+        shop.run(EVENING).await;
+        assert_eq!(safe(&owner).await["balance"], "7700.00");
+        assert!(owner.page("/inbox").await.contains("closed 600.00 short"));
+        let refused = enter(&owner, "explanation", &[("about", "1/1")]).await.unwrap_err();
+        assert!(refused.contains("It is empty"), "{refused}");
+        enter(&owner, "explanation", &[("about", "1/1"), ("amount", "3200"), ("note", "Under the tray")])
+            .await
+            .unwrap();
+        assert_eq!(safe(&owner).await["balance"], "8200.00");
+        assert!(owner.page(PAGE).await.contains("100.00 short"));
+        assert!(!owner.page("/inbox").await.contains(" short"));
+
+        let banking = json!({ "store": "S1", "kind": "banking", "amount": "7000.00", "note": "bag 4471" });
+        let banking = owner.send_json(Method::POST, "/api/v1/cash/entries", &banking).await;
+        let id = banking["id"].as_str().unwrap();
+        assert_eq!(safe(&owner).await["in_transit"][0]["id"], id);
+        enter(&owner, "arrival", &[("about", id), ("amount", "6000")]).await.unwrap();
+        enter(&owner, "count", &[("amount", "500")]).await.unwrap();
+        let inbox = owner.page("/inbox").await;
+        assert!(inbox.contains("arrived 1,000.00 short") && inbox.contains("The safe was 700.00 short"), "{inbox}");
+
+        let statement = safe(&owner).await;
+        assert_eq!(statement["in_transit"], json!([]));
+        let count = statement["lines"].as_array().unwrap().last().unwrap()["entry"].as_str().unwrap();
+        owner.submit("/money/cash/history", &[("store", "S1"), ("entry", count)]).await;
+        assert_eq!(safe(&owner).await["balance"], "1200.00");
+        assert!(!owner.page("/inbox").await.contains("The safe was"));
+        assert!(owner.page("/money/cash/history?store=S1").await.contains("bag 4471"));
+        shop.close().await;
+    });
+}
