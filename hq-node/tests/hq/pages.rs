@@ -318,7 +318,7 @@ async fn every_report_is_a_page_and_a_file() {
     assert!(of_command.eq(served.iter().map(|report| report.name)), "the command has the reports of the pages");
     for report in served {
         let is_listed = index.contains(&format!("href=\"/reports/{}\"", report.name));
-        assert_eq!(is_listed, !["sales", "store_sales"].contains(&report.name), "{}", report.name);
+        assert_eq!(is_listed, !["sales", "store_sales", "summary"].contains(&report.name), "{}", report.name);
         let page = get(&format!("/reports/{}?from=2026-11-25&to=2026-11-25", report.name)).await;
         assert_eq!(page.status(), StatusCode::OK, "{}", report.name);
         for choice in report.takes.iter().filter(|choice| !choice.values.is_empty()) {

@@ -106,9 +106,9 @@ fn a_delivery_is_typed_with_suggestions_and_scanned_by_the_camera() {
         browser.go(&format!("{}/stock/document?id={id}", admin.at)).await;
         browser.key_in("[name=name]", "admin").await;
         browser.key_in("[name=password]", &format!("{PASSWORD}\n")).await;
-        browser.key_in("tr:nth-child(8) [name='lines.item']", "toothp").await;
+        browser.key_in("tbody tr:first-child [name='lines.item']", "toothp").await;
         browser.holds("document.querySelector('#suggestions [role=option] small')?.textContent == 'PASTE'").await;
-        browser.key_in("tr:nth-child(8) [name='lines.item']", &format!("aste\n3\n{BREAD}\n2")).await;
+        browser.key_in("tbody tr:first-child [name='lines.item']", &format!("aste\n3\n{BREAD}\n{BREAD}\n")).await;
         browser.click("button[value=save]").await;
         browser.holds("document.querySelector('td small')?.textContent == 'Toothpaste'").await;
 
