@@ -80,6 +80,7 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         GET /reports
         GET /reports/{name}
         GET /reports/{name}/export
+        GET /money
         GET /api/v1/reports/{name}
         GET /
         GET /live/overview
@@ -90,6 +91,12 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         POST /misdated-receipts
         GET /api/v1/misdated-receipts
         POST /api/v1/misdated-receipts
+        GET /money/cash
+        POST /money/cash
+        GET /money/cash/history
+        POST /money/cash/history
+        POST /api/v1/cash/entries
+        DELETE /api/v1/cash/entries/{id}
         GET /receipts
         GET /receipts/{store}/{till}/{sequence}
         POST /receipts/{store}/{till}/{sequence}
