@@ -40,7 +40,7 @@ fn a_short_drawer_a_short_safe_and_a_short_banking_reach_the_inbox() {
         assert_eq!(safe(&owner).await["balance"], "7700.00");
         assert!(owner.page("/inbox").await.contains("closed 600.00 short"));
         let refused = enter(&owner, "explanation", &[("about", "1/1")]).await.unwrap_err();
-        assert!(refused.contains("It is empty"), "{refused}");
+        assert!(refused.contains("What happened: it is empty"), "{refused}");
         enter(&owner, "explanation", &[("about", "1/1"), ("amount", "3200"), ("note", "Under the tray")])
             .await
             .unwrap();
@@ -64,6 +64,25 @@ fn a_short_drawer_a_short_safe_and_a_short_banking_reach_the_inbox() {
         assert_eq!(safe(&owner).await["balance"], "1200.00");
         assert!(!owner.page("/inbox").await.contains("The safe was"));
         assert!(owner.page("/money/cash/history?store=S1").await.contains("bag 4471"));
+        shop.close().await;
+    });
+}
+
+#[test]
+fn the_office_counts_the_drawer_of_a_lost_till() {
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        shop.run(MORNING).await;
+        let owner = shop.visitor("admin").await;
+        enter(&owner, "count", &[("amount", "1000")]).await.unwrap();
+        let counted = [("about", "1/1"), ("amount", "3300")];
+        assert!(enter(&owner, "explanation", &counted).await.unwrap_err().contains("still selling"));
+
+        shop.run(r#"{"do":"settle","at":"2026-06-03T09:00:00+03:00"}"#).await;
+        let owner = shop.visitor("admin").await;
+        enter(&owner, "explanation", &counted).await.unwrap();
+        assert_eq!(safe(&owner).await["balance"], "4300.00");
+        assert!(owner.page(PAGE).await.contains("No till is open"));
         shop.close().await;
     });
 }

@@ -81,7 +81,7 @@ impl Sums {
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, FromQueryResult)]
-pub(crate) struct ShiftSums {
+pub(crate) struct ShiftSalesSums {
     pub(crate) receipts: i64,
     pub(crate) net_sales: i64,
     /// Receipts have left this in the drawer.
@@ -124,7 +124,7 @@ pub(crate) struct DayTotals {
     pub(crate) cashiers: BTreeMap<(DayKey, String), CashierSums>,
     pub(crate) hours: BTreeMap<(DayKey, i64, i64), SellerSums>,
     /// They are by till and shift.
-    pub(crate) shifts: BTreeMap<(DayKey, i64, i64), ShiftSums>,
+    pub(crate) shifts: BTreeMap<(DayKey, i64, i64), ShiftSalesSums>,
     pub(crate) items: BTreeMap<DayKey, HashMap<CompactString, ItemSums>>,
     pub(crate) tenders: BTreeMap<(DayKey, String), TenderSums>,
     pub(crate) rates: BTreeMap<(DayKey, i64), Sums>,
@@ -289,7 +289,7 @@ impl DayTotals {
         self.stores.values_mut().chain(self.hours.values_mut()).for_each(SellerSums::negate);
         self.rates.values_mut().chain(self.customers.values_mut()).for_each(Sums::negate);
         for shift in self.shifts.values_mut() {
-            *shift = ShiftSums { receipts: -shift.receipts, net_sales: -shift.net_sales, cash: -shift.cash };
+            *shift = ShiftSalesSums { receipts: -shift.receipts, net_sales: -shift.net_sales, cash: -shift.cash };
         }
         self.postings.values_mut().for_each(DayPostings::negate);
         for tender in self.tenders.values_mut() {

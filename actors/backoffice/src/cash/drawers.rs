@@ -6,6 +6,7 @@ use db::{Executor, QueryExt, SelectExt};
 use domain::books::BookAccount;
 use domain::books::cash::{CashMove, CashMoveKind};
 use domain::money::Money;
+use domain::shift::{CLOCKS_DIFFER_MAX, SHIFT_MAX};
 use domain::word::word_of;
 use messages::codec::from_body;
 use messages::v1::document::CashKind;
@@ -18,6 +19,8 @@ use super::entries::{self, CashEntry, CashEntryKind};
 /// It is more than a store with a hundred tills makes in a year. The newest are read.
 const ROWS_MAX: u64 = 200_000;
 const DIFFERENCES_MAX: i64 = 200;
+/// An explanation that is this much older than a closing was made while the shift was taken for lost.
+const CLOCKS_DIFFER_MS: i64 = CLOCKS_DIFFER_MAX.num_milliseconds();
 
 pub(crate) struct DrawerMove {
     pub(crate) at_ms: i64,
@@ -52,6 +55,17 @@ impl Drawer {
     /// Returns its name in [`CashEntry::about`].
     pub(crate) fn key(&self) -> String {
         drawer_key(self.till, self.shift)
+    }
+
+    /// A lost till never closes its shift, so the office counts its drawer.
+    fn closed_by_office(mut self, explanation: Option<CashEntry>) -> Drawer {
+        if self.closing.is_none()
+            && let Some(CashEntry { at_ms, amount: Some(counted), .. }) = explanation
+        {
+            self.closing =
+                Some(DrawerClosing { at_ms, expected: self.expected(), counted, is_counted: true, explanation });
+        }
+        self
     }
 
     fn changes(&self) -> impl Iterator<Item = Money> {
@@ -97,9 +111,11 @@ fn closing_of(row: &shift::Model, explanation: Option<CashEntry>) -> Option<Draw
         not_counted: bool,
     }
     let counting = row.closing.as_deref().and_then(|body| from_body::<Counting>(body).ok());
+    let at_ms = row.closed_ms?;
+    let explanation = explanation.filter(|entry| entry.at_ms >= at_ms - CLOCKS_DIFFER_MS);
     let recounted = explanation.as_ref().and_then(|entry| entry.amount);
     Some(DrawerClosing {
-        at_ms: row.closed_ms?,
+        at_ms,
         expected: Money::from_minor(row.counted? - row.over_short?),
         counted: recounted.or(row.counted.map(Money::from_minor))?,
         is_counted: recounted.is_some() || counting.is_none_or(|counting| !counting.not_counted),
@@ -144,28 +160,32 @@ pub(crate) async fn since(db: &dyn Executor, store: &str, since_ms: i64) -> Resu
     let drawer = |row: shift::Model| {
         let key = drawer_key(row.till, row.shift);
         let taken = takings.iter().find(|taken| taken.till == row.till && taken.shift == row.shift);
-        Drawer {
+        let explanation = explanations.remove(&key);
+        let drawer = Drawer {
             till: row.till,
             shift: row.shift,
             opened_ms: row.opened_ms.unwrap_or_default(),
             float: Money::from_minor(row.drawer_float),
             moves: moves.remove(&key).unwrap_or_default(),
             takings: Money::from_minor(taken.map_or(0, |taken| taken.cash)),
-            closing: closing_of(&row, explanations.remove(&key)),
+            closing: closing_of(&row, explanation.clone()),
             operator: row.operator,
-        }
+        };
+        drawer.closed_by_office(explanation)
     };
     Ok(shifts.into_iter().map(drawer).collect())
 }
 
 /// `key` is as [`Drawer::key`] gives it.
-pub(crate) async fn is_closed(db: &dyn Executor, store: &str, key: &str) -> Result<bool, DbErr> {
+pub(crate) async fn find_shift(db: &dyn Executor, store: &str, key: &str) -> Result<Option<shift::Model>, DbErr> {
     let numbers = key.split_once('/').and_then(|(till, shift)| till.parse().ok().zip(shift.parse().ok()));
-    let Some((till, shift)) = numbers.filter(|(till, shift)| drawer_key(*till, *shift) == key) else {
-        return Ok(false);
-    };
-    let row = shift::Entity::find_by_id((store.to_owned(), till, shift)).fetch_optional(db).await?;
-    Ok(row.is_some_and(|row| row.closed_ms.is_some()))
+    let Some((till, shift)) = numbers.filter(|(till, shift)| drawer_key(*till, *shift) == key) else { return Ok(None) };
+    shift::Entity::find_by_id((store.to_owned(), till, shift)).fetch_optional(db).await
+}
+
+/// Tells whether a shift has been open for so long that the office may count its drawer.
+pub(crate) fn is_overdue(opened_ms: i64, now_ms: i64) -> bool {
+    now_ms - opened_ms > SHIFT_MAX.num_milliseconds()
 }
 
 /// Its count was far from the books, and nobody has said why.
@@ -202,8 +222,8 @@ pub(crate) async fn unexplained(
     let select = format!(
         "SELECT store, till, shift, operator, closed_ms, over_short FROM shift s WHERE ABS(over_short) > $1 \
          AND closed_ms > $2 {of_stores} AND NOT EXISTS (SELECT 1 FROM cash_entry e WHERE e.store = s.store \
-         AND e.about = CAST(s.till AS TEXT) || '/' || CAST(s.shift AS TEXT) AND NOT e.is_void) \
-         ORDER BY ABS(over_short) DESC LIMIT $3"
+         AND e.about = CAST(s.till AS TEXT) || '/' || CAST(s.shift AS TEXT) AND NOT e.is_void \
+         AND e.at_ms >= s.closed_ms - {CLOCKS_DIFFER_MS}) ORDER BY ABS(over_short) DESC LIMIT $3"
     );
     db::sql(select, values).fetch_rows(db).await
 }

@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use chrono::{NaiveDateTime, TimeDelta};
+use chrono::TimeDelta;
 use db::changes::{self, LoggedChange};
 use db::database::Database;
 use db::trail::Redo;
@@ -22,6 +22,7 @@ use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Select};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+use sheets::cell::{self, DateOrder};
 use strum::VariantArray;
 use uuid::Uuid;
 
@@ -50,7 +51,7 @@ pub(crate) enum CashEntryKind {
     FromBank,
     /// It was paid out of the safe. The note says what for.
     PaidOut,
-    /// It has a note on the drawer `about`, or what a second count has found there.
+    /// It has a note on the drawer `about`, or what a second count has found there. It replaces an earlier one.
     Explanation,
 }
 
@@ -63,9 +64,9 @@ pub(crate) struct NewCashEntry {
     /// Only an explanation may lack it.
     #[serde(default)]
     pub(crate) amount: Option<Money>,
-    /// It is by the store's clock, and at most 31 days ago. Without it the entry is made for this moment.
+    /// It is by the store's clock, as in "2027-01-31T18:30", and at most 31 days ago. The default is now.
     #[serde(default)]
-    pub(crate) at: Option<NaiveDateTime>,
+    pub(crate) at: Option<String>,
     #[serde(default)]
     pub(crate) note: String,
     /// It is the id of a banking, or a drawer as "TILL/SHIFT".
@@ -174,7 +175,7 @@ pub(crate) async fn add(
     let NewCashEntry { store, kind, amount, at, note, about } = new;
     let note = note.trim().to_owned();
     let mut errors = ValidationErrors::default();
-    let at_ms = errors.note(moment_of(clock, at));
+    let at_ms = errors.note(moment_of(clock, at.as_deref()));
     match amount {
         Some(amount) => errors.note(check_amount("amount", amount, AMOUNT_MAX)),
         None => expect_that!(errors, kind == CashEntryKind::Explanation, "amount", "bad-empty"),
@@ -195,7 +196,12 @@ pub(crate) async fn add(
             expect_that!(errors, expected.is_some(), "about", "bad-cash-banking");
         }
         CashEntryKind::Explanation => {
-            expect_that!(errors, drawers::is_closed(reader, &store, &about).await?, "about", "bad-cash-drawer");
+            let shift = drawers::find_shift(reader, &store, &about).await?;
+            let is_closed = shift.as_ref().is_some_and(|shift| shift.closed_ms.is_some());
+            let is_overdue = shift.and_then(|shift| shift.opened_ms).is_some_and(|ms| drawers::is_overdue(ms, at_ms));
+            expect_that!(errors, is_closed || is_overdue, "about", "bad-cash-drawer");
+            expect_that!(errors, is_closed || !is_overdue || amount.is_some(), "amount", "bad-empty");
+            expect_that!(errors, at.is_none(), "at", "bad-cash-now");
         }
         _ => expect_that!(errors, about.is_empty(), "about", "bad-cash-about"),
     }
@@ -212,8 +218,9 @@ pub(crate) async fn add(
     Ok(entry)
 }
 
-fn moment_of(clock: &Clock, typed: Option<NaiveDateTime>) -> Result<i64, ValidationError> {
+fn moment_of(clock: &Clock, typed: Option<&str>) -> Result<i64, ValidationError> {
     let now = clock.now();
+    let typed = cell::optional("at", typed.unwrap_or_default(), |text| cell::moment(text, DateOrder::Unknown))?;
     let Some(typed) = typed else { return Ok(now.timestamp_millis()) };
     let is_recent = (now.naive_local() - BACKDATED_MAX..=now.naive_local()).contains(&typed);
     domain::require!(is_recent, "at", "bad-cash-time", max = BACKDATED_MAX.num_days());

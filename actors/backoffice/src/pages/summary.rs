@@ -27,7 +27,7 @@ pub(super) const PATH: &str = "/money";
 type SummaryPage = Page<ViewSales, TradeState>;
 
 #[derive(Default)]
-pub(super) struct StatementRow {
+pub(super) struct AmountRow {
     pub(super) label: String,
     pub(super) note: String,
     pub(super) href: String,
@@ -37,11 +37,11 @@ pub(super) struct StatementRow {
 
 /// A card with amounts that add up downwards.
 #[derive(Template)]
-#[template(path = "statement.html")]
-pub(super) struct Statement {
+#[template(path = "amounts_card.html")]
+pub(super) struct AmountsCard {
     pub(super) title: String,
     pub(super) link: Option<PageLink>,
-    pub(super) rows: Vec<StatementRow>,
+    pub(super) rows: Vec<AmountRow>,
 }
 
 #[derive(Template)]
@@ -54,7 +54,7 @@ struct SummaryTemplate<'a> {
     store: &'a str,
     is_incomplete: bool,
     figures: FigureRow<'a>,
-    statements: [Statement; 3],
+    statements: [AmountsCard; 3],
     files: Vec<PageLink>,
 }
 
@@ -176,14 +176,14 @@ impl SummaryView<'_> {
         ]
     }
 
-    fn charged(&self) -> Statement {
+    fn charged(&self) -> AmountsCard {
         let rows = self.rows(PostingSide::Charged, BookAccount::is_net_sales, "column-net-sales");
-        Statement { title: self.page.tr("summary-charged"), link: Some(self.sales_by("day")), rows }
+        AmountsCard { title: self.page.tr("summary-charged"), link: Some(self.sales_by("day")), rows }
     }
 
-    fn paid(&self) -> Statement {
+    fn paid(&self) -> AmountsCard {
         let rows = self.rows(PostingSide::Paid, BookAccount::is_money, "summary-money-taken");
-        Statement { title: self.page.tr("summary-paid"), link: Some(self.sales_by("tender")), rows }
+        AmountsCard { title: self.page.tr("summary-paid"), link: Some(self.sales_by("tender")), rows }
     }
 
     fn sales_by(&self, by: &str) -> PageLink {
@@ -192,7 +192,7 @@ impl SummaryView<'_> {
     }
 
     /// The accounts that are `is_first` stand above their subtotal.
-    fn rows(&self, side: PostingSide, is_first: fn(BookAccount) -> bool, subtotal: &str) -> Vec<StatementRow> {
+    fn rows(&self, side: PostingSide, is_first: fn(BookAccount) -> bool, subtotal: &str) -> Vec<AmountRow> {
         let lines = |wanted| self.summary.lines(side).filter(move |line| is_first(line.account) == wanted);
         let mut rows = Vec::from_iter(lines(true).map(|line| self.row(side, &line)));
         rows.push(self.sum(subtotal, self.summary.total(side, is_first), "subtotal"));
@@ -201,7 +201,7 @@ impl SummaryView<'_> {
         rows
     }
 
-    fn row(&self, side: PostingSide, line: &SummaryLine) -> StatementRow {
+    fn row(&self, side: PostingSide, line: &SummaryLine) -> AmountRow {
         let word = entry_word(side, line.account);
         let searched = |name, value: &str| drill::receipts(self.arguments, vec![(name, value.to_owned())]);
         let href = match (side, line.account) {
@@ -214,7 +214,7 @@ impl SummaryView<'_> {
             (PostingSide::Paid, BookAccount::Customers) => searched("tender", "credit"),
             _ => String::new(),
         };
-        StatementRow {
+        AmountRow {
             label: self.page.l10n.word(&word),
             note: self.page.l10n.find(&format!("summary-note-{}", word.replace('_', "-"))).unwrap_or_default(),
             href,
@@ -223,11 +223,11 @@ impl SummaryView<'_> {
         }
     }
 
-    fn sum(&self, label: &str, amount: Money, class: &'static str) -> StatementRow {
-        StatementRow { label: self.page.tr(label), amount: self.page.amount(amount), class, ..StatementRow::default() }
+    fn sum(&self, label: &str, amount: Money, class: &'static str) -> AmountRow {
+        AmountRow { label: self.page.tr(label), amount: self.page.amount(amount), class, ..AmountRow::default() }
     }
 
-    fn taxes(&self) -> Statement {
+    fn taxes(&self) -> AmountsCard {
         let l10n = &self.page.l10n;
         let row = |tax: &TaxLine<'_>| {
             let label = if tax.rate == VatRate::None {
@@ -236,12 +236,12 @@ impl SummaryView<'_> {
                 format!("{} {} %", tax.name, l10n.number(&tax.rate.to_string()))
             };
             let note = l10n.tr_with("summary-tax-on", [("base", self.page.amount(tax.turnover).into())]);
-            StatementRow { label, note, amount: self.page.amount(tax.amount), ..StatementRow::default() }
+            AmountRow { label, note, amount: self.page.amount(tax.amount), ..AmountRow::default() }
         };
         let unnamed = l10n.word("unnamed_tax");
         let taxes = self.summary.taxes(&unnamed);
         let total = self.sum("total", taxes.iter().map(|tax| tax.amount).sum(), "total");
-        Statement {
+        AmountsCard {
             title: l10n.word("charged_tax"),
             link: Some(PageLink::new(l10n.tr("summary-taxes"), link(&reports::path("taxes"), self.arguments, None))),
             rows: taxes.iter().map(row).chain([total]).collect(),

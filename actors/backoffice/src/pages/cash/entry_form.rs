@@ -1,7 +1,6 @@
 //! The dialog in which an entry about cash is made.
 
 use askama::Template;
-use chrono::NaiveDateTime;
 use domain::money::Money;
 use domain::word::word_of;
 use serde::Deserialize;
@@ -9,7 +8,7 @@ use strum::VariantArray;
 use web::address::with_query;
 use web::body::FormBody;
 use web::forms::lenient::Lenient;
-use web::forms::{Field, FieldKind, FormError, FormState, choice, read_struct};
+use web::forms::{Field, FieldKind, FormError, FormState, choice, read_struct, refuse_invalid};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::redirect;
@@ -43,7 +42,7 @@ impl EntryChoice {
 #[derive(Deserialize)]
 struct TypedEntry {
     amount: Option<Money>,
-    at: Option<NaiveDateTime>,
+    at: Option<String>,
     #[serde(default)]
     note: String,
 }
@@ -143,7 +142,12 @@ async fn save(
     kind: CashEntryKind,
     form: &FormState,
 ) -> Result<CashEntry, FormError> {
-    let TypedEntry { amount, at, note } = read_struct(&page.l10n, &fields(form, kind), &form.values)?;
+    let fields = fields(form, kind);
+    let TypedEntry { amount, at, note } = read_struct(&page.l10n, &fields, &form.values)?;
     let store = choice.store.clone();
-    add_entry(page, NewCashEntry { store, kind, amount, at, note, about: choice.about.clone() }).await
+    let new = NewCashEntry { store, kind, amount, at, note, about: choice.about.clone() };
+    add_entry(page, new).await.map_err(|error| match error {
+        FormError::Invalid(errors) => refuse_invalid(&page.l10n, &fields, &errors).into(),
+        refused @ FormError::Refused(_) => refused,
+    })
 }

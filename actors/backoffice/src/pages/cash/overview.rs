@@ -20,11 +20,11 @@ use super::entry_form::{EntryChoice, EntryDialog, dialog_address, entry_name};
 use super::{
     CashPage, CashState, CashierNames, HISTORY, PATH, address, inbox, over_or_short, require_store, till_name,
 };
-use crate::cash::drawers::Drawer;
+use crate::cash::drawers::{Drawer, is_overdue};
 use crate::cash::entries::{self, CashEntry, CashEntryKind};
 use crate::cash::safe::{COUNT_HOLDS_MS, SafeBook};
 use crate::pages::reports;
-use crate::pages::summary::{Statement, StatementRow};
+use crate::pages::summary::{AmountRow, AmountsCard};
 use crate::rights::KeepCash;
 
 /// The table has all open drawers, and this many closed ones of the last week.
@@ -52,7 +52,7 @@ struct CashTemplate<'a> {
     warnings: Vec<InboxEntry>,
     drawers: Vec<DrawerRow>,
     all_drawers: String,
-    statements: Vec<Statement>,
+    statements: Vec<AmountsCard>,
     dialog: Option<EntryDialog<'a>>,
 }
 
@@ -106,6 +106,12 @@ pub(super) async fn render(page: &CashPage, choice: &EntryChoice, mut form: Form
     let banking = view.in_transit.iter().find(|banking| banking.id == choice.about);
     if let Some(amount) = banking.and_then(|banking| banking.amount).filter(|_| !form.has("amount")) {
         form.set("amount", amount.to_string());
+    }
+    let drawer = view.book.drawers.iter().find(|drawer| drawer.key() == choice.about);
+    let earlier = drawer.and_then(|drawer| drawer.closing.as_ref()?.explanation.as_ref());
+    if let Some(earlier) = earlier.filter(|_| !form.has("amount")) {
+        form.set("amount", earlier.amount.map(|amount| amount.to_string()).unwrap_or_default());
+        form.set("note", &earlier.note);
     }
     let kind = choice.kind().filter(|_| page.may(KeepCash));
     let made = entries::find(reader, &choice.made).await.map_err(HttpError::internal)?;
@@ -171,7 +177,11 @@ impl CashView<'_> {
             let amounts = l10n.tr_with("cash-expected", [("expected", expected.into()), ("counted", counted.into())]);
             return dotted(&[&self.drawer_name(drawer), &self.time(closing.at_ms), &amounts]);
         }
-        if kind == CashEntryKind::Count { l10n.tr("cash-count-help") } else { String::new() }
+        match kind {
+            CashEntryKind::Count => l10n.tr("cash-count-help"),
+            CashEntryKind::Explanation if drawer.is_some() => l10n.tr("cash-lost-help"),
+            _ => String::new(),
+        }
     }
 
     fn figures(&self) -> Vec<KeyFigure> {
@@ -225,7 +235,8 @@ impl CashView<'_> {
         let moved = |amount: Money| Some(amount).filter(|amount| !amount.is_zero());
         let amounts =
             [Some(drawer.float), moved(drawer.cash_in()), moved(drawer.cash_out()), Some(drawer.expected()), counted];
-        let may_explain = closing.is_some() && page.may(KeepCash);
+        let is_over = closing.is_some() || is_overdue(drawer.opened_ms, page.clock.now_ms());
+        let may_explain = is_over && page.may(KeepCash);
         DrawerRow {
             name: self.drawer_name(drawer),
             time: self.time(closing.map_or(drawer.opened_ms, |closing| closing.at_ms)),
@@ -236,13 +247,13 @@ impl CashView<'_> {
         }
     }
 
-    fn safe(&self) -> Statement {
+    fn safe(&self) -> AmountsCard {
         let page = self.page;
-        let row = |label, amount: Money| StatementRow { label, amount: page.amount(amount), ..StatementRow::default() };
+        let row = |label, amount: Money| AmountRow { label, amount: page.amount(amount), ..AmountRow::default() };
         let mut rows = Vec::new();
         if let [count, moves @ ..] = self.book.since_count() {
             let counted = row(entry_name(&page.l10n, count.kind), count.balance.unwrap_or_default());
-            rows.push(StatementRow { note: self.time(count.at_ms), ..counted });
+            rows.push(AmountRow { note: self.time(count.at_ms), ..counted });
             let mut by_kind: BTreeMap<&str, Money> = BTreeMap::new();
             for line in moves {
                 *by_kind.entry(line.kind).or_default() += line.change.unwrap_or_default();
@@ -251,28 +262,28 @@ impl CashView<'_> {
             sums.sort_by_key(|(_, change)| change.is_negative());
             rows.extend(sums.into_iter().map(|(kind, change)| row(entry_name(&page.l10n, kind), change)));
             let now = row(page.tr("cash-in-safe-now"), self.book.balance().unwrap_or_default());
-            rows.push(StatementRow { class: "total", ..now });
+            rows.push(AmountRow { class: "total", ..now });
         } else {
-            rows.push(StatementRow { label: page.tr("cash-count-first"), ..StatementRow::default() });
+            rows.push(AmountRow { label: page.tr("cash-count-first"), ..AmountRow::default() });
         }
         let link = Some(PageLink::new(page.tr("cash-history"), address(HISTORY, self.store)));
-        Statement { title: page.tr("cash-safe"), link, rows }
+        AmountsCard { title: page.tr("cash-safe"), link, rows }
     }
 
-    fn bankings(&self) -> Option<Statement> {
+    fn bankings(&self) -> Option<AmountsCard> {
         let page = self.page;
         let row = |banking: &CashEntry| {
             let confirming = dialog_address(self.store, CashEntryKind::Arrival, &banking.id);
             let may_confirm = page.may(KeepCash);
-            StatementRow {
+            AmountRow {
                 label: page.tr(if may_confirm { "cash-title-arrival" } else { "cash-line-banking" }),
                 note: dotted(&[&self.time(banking.at_ms), &banking.note]),
                 href: if may_confirm { confirming } else { String::new() },
                 amount: page.amount(banking.amount.unwrap_or_default()),
-                class: "",
+                class: "to-do",
             }
         };
         let rows = Vec::from_iter(self.in_transit.iter().map(row));
-        (!rows.is_empty()).then(|| Statement { title: page.tr("cash-sent"), link: None, rows })
+        (!rows.is_empty()).then(|| AmountsCard { title: page.tr("cash-sent"), link: None, rows })
     }
 }
