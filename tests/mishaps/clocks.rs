@@ -165,6 +165,7 @@ fn cards_that_a_confirmed_wrong_year_has_written_off_come_back_with_the_right_on
             shows(&owner, &balance, &format!("\"balance\":\"{left}\"")).await;
         }
         shop.start(None);
+        shows(&shop.owner().await, &balance, "\"balance\":\"50.00\"").await;
         offer_gift_card(&mut shop, &balance).await;
         shows(&shop.owner().await, &balance, "\"balance\":\"49.00\"").await;
     });
