@@ -132,7 +132,7 @@ fn a_restored_kitchen_screen_has_what_is_still_to_be_cooked() {
 #[ignore = "slow"]
 fn online_orders_and_reservations_come_back_after_the_head_office_is_restored() {
     use Action::*;
-    play_case(Server::HeadOffice, &[ReplaceWebhook], &[OrderAndBookOnline, AddSupplier, ReplaceWebhook]);
+    play_case(Server::HeadOffice, &[ReplaceWebhook], &[OrderAndBookOnline, AddSupplier, BankCash, ReplaceWebhook]);
 }
 
 #[test]

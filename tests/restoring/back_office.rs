@@ -109,6 +109,13 @@ impl Trial {
         self.history.expect_kept(HeadOffice, "/stock/suppliers", &name);
     }
 
+    pub(super) async fn bank_cash(&mut self) {
+        let bag = self.name("Bag");
+        let banking = json!({ "store": "S1", "kind": "banking", "amount": "100.00", "note": bag });
+        self.company.office().send_json(Method::POST, "/api/v1/cash/entries", &banking).await;
+        self.history.expect_kept(HeadOffice, "/api/v1/cash?store=S1", &bag);
+    }
+
     pub(super) async fn add_label_printer(&mut self) {
         let name = self.name("Zebra");
         let printer =

@@ -123,7 +123,7 @@ impl CashEntry {
         } else {
             LoggedChange::between(AREA, &self.store, &Value::Null, &fields)
         };
-        let change = LoggedChange { store: self.store.clone(), ..change };
+        let change = LoggedChange { store: self.store.clone(), name: self.note.clone(), ..change };
 
         let transaction = database.begin().await?;
         self.put(&transaction).await?;

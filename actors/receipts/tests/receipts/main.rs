@@ -105,6 +105,7 @@ fn a_receipt_is_found_by_whatever_is_remembered_and_only_in_ones_own_stores() {
             ("cashier=pavel", "S2/1-1"),
             ("cashier=1&kind=cancelled", "S1/1-3"),
             ("customer=7000000001&kind=closed", "S1/1-2"),
+            ("customer=%2B1+700+000+0001&kind=closed", "S1/1-2"),
             ("tender=card", "S1/1-2"),
             ("kind=with_discounts", "S1/1-1"),
             ("till=2", ""),
