@@ -7,9 +7,9 @@ use domain::ids::StoreId;
 use domain::money::Money;
 use reqwest::Method;
 use sandbox::books::{Books, Moment, pieces, receipt};
-use sandbox::in_system;
 use sandbox::shop::Shop;
 use sandbox::visitor::{PASSWORD, Visitor};
+use sandbox::{in_system, until};
 use web::rights::{Role, StoreScope};
 
 const DAY: &str = r#"{"do":"account","card":"7000000001"}
@@ -88,6 +88,10 @@ fn a_receipt_is_found_by_whatever_is_remembered_and_only_in_ones_own_stores() {
         let mut shop = Shop::open_on_server().await;
         shop.run(DAY).await;
         let admin = shop.visitor("admin").await;
+        // A short number is completed from the list of tills, which they join in the background.
+        for store in ["S1", "S2"] {
+            until(store, async || admin.try_page(&format!("/business/till?store={store}&till=1")).await).await;
+        }
         assert!(admin.page("/search?find=1-4").await.contains("S1/1-4"));
         let store = shop.store.clone();
         let json: serde_json::Value =
