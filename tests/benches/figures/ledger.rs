@@ -187,8 +187,9 @@ fn columns<E: EntityTrait>() -> Vec<&'static str> {
     E::Column::iter().map(|column| column.as_str()).collect()
 }
 
+/// The columns after those of `values` keep their defaults.
 fn link_row<E: EntityTrait>(table: &'static str, values: Vec<Value>) -> Rows {
-    Rows { table, columns: columns::<E>(), values }
+    Rows { table, columns: columns::<E>().into_iter().take(values.len()).collect(), values }
 }
 
 async fn rows<E>(scratch: &Database, table: &'static str, store: &str) -> Rows
