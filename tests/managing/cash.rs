@@ -64,6 +64,14 @@ fn a_short_drawer_a_short_safe_and_a_short_banking_reach_the_inbox() {
         assert_eq!(safe(&owner).await["balance"], "1200.00");
         assert!(!owner.page("/inbox").await.contains("The safe was"));
         assert!(owner.page("/money/cash/history?store=S1").await.contains("bag 4471"));
+
+        // A count that agreed is short once the banking before it is void.
+        enter(&owner, "count", &[("amount", "1200")]).await.unwrap();
+        owner.submit("/money/cash/history", &[("store", "S1"), ("entry", id)]).await;
+        let inbox = owner.page("/inbox").await;
+        assert!(inbox.contains("The safe was 7,000.00 short") && !inbox.contains("banking arrived"), "{inbox}");
+        enter(&owner, "paid_out", &[("amount", "1201"), ("note", "Wages")]).await.unwrap();
+        assert!(owner.page(PAGE).await.contains("More has left the safe than it held"));
         shop.close().await;
     });
 }

@@ -8,7 +8,7 @@ cash-tills-open = { $count ->
 }
 cash-in-safe = In the safe
 cash-in-safe-now = In the safe now
-cash-counted = Counted { $when }
+cash-counted = Last count: { $when }
 cash-never-counted = Not counted yet
 cash-count-first = Count the safe once. From then on its balance follows every float, pickup and closing count.
 cash-sent = Sent to the bank
@@ -17,7 +17,7 @@ cash-to-confirm = { $count ->
    *[other] { $count } to confirm
 }
 cash-drawers = Drawers
-cash-all-drawers = All drawers
+cash-all-drawers = All movements
 cash-no-drawers = No shift was open in the last seven days.
 cash-drawer = Drawer
 cash-float = Float
@@ -84,3 +84,5 @@ bad-cash-drawer = this store has no such shift, or it is still selling
 bad-cash-about = only an arrival or an explanation has it
 bad-cash-now = an explanation is always for this moment
 cash-lost-help = The shift is still open. Enter what its drawer holds only if the till cannot close it.
+cash-if-wrong = If wrong
+cash-overdrawn = More has left the safe than it held. Look for a mistyped amount in History, or count the safe.

@@ -84,7 +84,7 @@ pub(crate) struct CashEntry {
     pub(crate) note: String,
     pub(crate) about: String,
     pub(crate) who: String,
-    /// A count or an arrival was this much above the books when it was entered.
+    /// A count or an arrival was this much above the books.
     pub(crate) difference: Option<Money>,
     pub(crate) is_void: bool,
 }
@@ -215,6 +215,7 @@ pub(crate) async fn add(
     let who = author.who.to_owned();
     let entry = CashEntry { id, store, kind, at_ms, amount, note, about, who, difference, is_void: false };
     entry.commit(database, author).await?;
+    note_differences(database, &entry).await?;
     Ok(entry)
 }
 
@@ -227,12 +228,24 @@ fn moment_of(clock: &Clock, typed: Option<&str>) -> Result<i64, ValidationError>
     Ok(clock.instant_of(typed).map_err(|skipped| skipped.for_field("at"))?.timestamp_millis())
 }
 
-/// Voiding it again changes nothing.
+/// The arrival of a banking is voided with it. Voiding it again changes nothing.
 pub(crate) async fn void(database: &Database, author: Author<'_>, entry: CashEntry) -> Result<(), DbErr> {
-    if entry.is_void {
-        return Ok(());
+    let arrivals = live().filter(Column::Store.eq(&entry.store)).filter(Column::About.eq(&entry.id));
+    for live in read(&database.reader, arrivals).await?.iter().chain([&entry]).filter(|it| !it.is_void) {
+        CashEntry { is_void: true, ..live.clone() }.commit(database, author).await?;
     }
-    CashEntry { is_void: true, ..entry }.commit(database, author).await
+    note_differences(database, &entry).await
+}
+
+/// The inbox finds counts by their stored differences, so those that come after a changed entry are worked out again.
+async fn note_differences(database: &Database, changed: &CashEntry) -> Result<(), DbErr> {
+    let book = SafeBook::read(&database.reader, &changed.store, changed.at_ms - 1).await?;
+    for count in book.lines.iter().filter(|line| line.is_count() && line.at_ms >= changed.at_ms) {
+        let difference = Expr::value(count.change.map(Money::minor));
+        let update = Entity::update_many().col_expr(Column::Difference, difference);
+        update.filter(Column::Id.eq(count.entry.clone())).execute(&database.writer).await?;
+    }
+    Ok(())
 }
 
 pub(crate) fn redo_after_restores(context: &NodeContext) {

@@ -20,7 +20,8 @@ use web::table::{Cell, TableOf};
 
 use super::entry_form::entry_name;
 use super::{
-    CashPage, CashState, CashierNames, HISTORY, PATH, find_entry, inbox, require_store, till_name, void_entry,
+    CashPage, CashState, CashierNames, HISTORY, PATH, find_entry, inbox, over_or_short, require_store, till_name,
+    void_entry,
 };
 use crate::cash::entries::{self, CashEntry, CashEntryKind};
 use crate::cash::safe::{SafeBook, SafeLine};
@@ -80,9 +81,10 @@ async fn safe_section(page: &CashPage, store: &str, lines: &[SafeLine]) -> Resul
         Some(till) => dotted(&[&till_name(page, store, till), names.of(&line.who)]),
         None => line.who.clone(),
     };
-    let change = |line: &SafeLine| {
-        let differs = line.is_count() && line.change.is_some_and(|difference| !difference.is_zero());
-        Cell::text(amount_text(page, line.change)).tone(if differs { "bad" } else { "" })
+    let change = |line: &SafeLine| match line.change {
+        Some(Money::ZERO) => page.tr("cash-exact"),
+        Some(difference) if line.is_count() => over_or_short(page, difference),
+        change => amount_text(page, change),
     };
     let table = TableOf::new(l10n.tr("cash-history"), lines.iter().rev().take(LINES_MAX))
         .text(l10n.tr("incidents-when"), |line| l10n.time(line.at_ms, &clock))
@@ -90,7 +92,7 @@ async fn safe_section(page: &CashPage, store: &str, lines: &[SafeLine]) -> Resul
         .text(l10n.tr("cash-who"), |line| who(line))
         .number(l10n.tr("column-amount"), |line| change(line))
         .number(l10n.tr("cash-in-safe"), |line| amount_text(page, line.balance))
-        .text(l10n.tr("misdated-action"), |line| void_link(page, store, line.entry.as_deref()))
+        .text(l10n.tr("cash-if-wrong"), |line| void_link(page, store, line.entry.as_deref()))
         .or(l10n.tr("cash-count-first"));
     let is_cut = lines.len() > LINES_MAX;
     let note = is_cut.then(|| l10n.tr_with("rows-cut", [("rows", LINES_MAX.into())]));
@@ -110,7 +112,7 @@ fn remarks_section(page: &CashPage, store: &str, remarks: &[CashEntry]) -> Secti
         .text(l10n.tr("cash-what"), |entry| what(entry))
         .text(l10n.tr("cash-who"), |entry| entry.who.clone())
         .number(l10n.tr("column-amount"), |entry| amount_text(page, entry.amount))
-        .text(l10n.tr("misdated-action"), |entry| void_link(page, store, Some(&entry.id)));
+        .text(l10n.tr("cash-if-wrong"), |entry| void_link(page, store, Some(&entry.id)));
     Section::of(table.or(String::new()))
 }
 

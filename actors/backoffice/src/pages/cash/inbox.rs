@@ -15,6 +15,7 @@ use web::rights::ViewSales;
 use super::entry_form::dialog_address;
 use super::{CashPage, CashierNames, HISTORY, address, over_or_short, till_name};
 use crate::cash::entries::{self, CashEntry, CashEntryKind};
+use crate::cash::safe::SafeBook;
 use crate::cash::{self, drawers};
 use crate::rights::KeepCash;
 
@@ -42,12 +43,25 @@ pub(super) async fn contribute(page: CashPage, topic: Rc<PageTopic>) -> Contribu
             .filter(Column::AtMs.gte(now_ms - DIFFERENCE_SHOWN_MS))
             .filter(Expr::cust("ABS(difference)").gt(limit.minor()));
         let differing = entries::read(reader, differing).await.map_err(HttpError::internal)?;
-        inbox.extend(differing.iter().rev().filter(is_own).take(ENTRIES_MAX).map(|it| difference_entry(&page, it)));
+        for entry in differing.iter().rev().filter(is_own).take(ENTRIES_MAX) {
+            let difference = current_difference(&page, entry).await?.filter(|difference| difference.abs() > limit);
+            inbox.extend(difference.map(|_| difference_entry(&page, &CashEntry { difference, ..entry.clone() })));
+        }
     }
     let overdue = entries::in_transit(reader, None, now_ms - OPEN_MS..=now_ms - TRANSIT_MS).await;
     let overdue = overdue.map_err(HttpError::internal)?;
     inbox.extend(overdue.iter().filter(is_own).take(ENTRIES_MAX).map(|banking| overdue_entry(&page, banking)));
     Ok(Contribution::of_inbox(inbox))
+}
+
+/// A till that was cut off may have sent a pickup or a closing since the safe was counted.
+async fn current_difference(page: &CashPage, entry: &CashEntry) -> Result<Option<Money>, HttpError> {
+    if entry.kind != CashEntryKind::Count {
+        return Ok(entry.difference);
+    }
+    let book = SafeBook::read(&page.database.reader, &entry.store, entry.at_ms - 1).await;
+    let mut lines = book.map_err(HttpError::internal)?.lines.into_iter();
+    Ok(lines.find(|line| line.entry.as_ref() == Some(&entry.id)).and_then(|count| count.change))
 }
 
 pub(super) async fn difference_max(page: &CashPage) -> Result<Money, HttpError> {

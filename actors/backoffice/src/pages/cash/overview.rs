@@ -48,6 +48,8 @@ struct CashTemplate<'a> {
     l10n: &'a Localizer,
     actions: Vec<PageLink>,
     done: Option<StatusBadge>,
+    /// It is not refused, because a cut-off till may not have sent its closing yet.
+    is_overdrawn: bool,
     figures: FigureRow<'a>,
     warnings: Vec<InboxEntry>,
     drawers: Vec<DrawerRow>,
@@ -119,6 +121,7 @@ pub(super) async fn render(page: &CashPage, choice: &EntryChoice, mut form: Form
         l10n: &page.l10n,
         actions: view.actions(),
         done: made.filter(|entry| entry.store == store).map(|entry| view.outcome(&entry)),
+        is_overdrawn: view.book.balance().is_some_and(Money::is_negative),
         figures: FigureRow { figures: &view.figures() },
         warnings: inbox::drawer_entries(page, Some(vec![store]), view.limit).await?,
         drawers: view.drawer_rows(),
