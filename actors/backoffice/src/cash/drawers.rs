@@ -18,7 +18,8 @@ use super::entries::{self, CashEntry, CashEntryKind};
 
 /// It is more than a store with a hundred tills makes in a year. The newest are read.
 const ROWS_MAX: u64 = 200_000;
-const DIFFERENCES_MAX: i64 = 200;
+/// Pages show this many. The next ones follow when those are explained.
+const DIFFERENCES_MAX: i64 = 5;
 /// An explanation that is this much older than a closing was made while the shift was taken for lost.
 const CLOCKS_DIFFER_MS: i64 = CLOCKS_DIFFER_MAX.num_milliseconds();
 
@@ -206,7 +207,7 @@ impl UnexplainedDrawer {
     }
 }
 
-/// Lists up to 200 of them, the largest difference first. Without `stores` it looks at all.
+/// Lists up to five of them, the largest difference first. Without `stores` it looks at all.
 pub(crate) async fn unexplained(
     db: &dyn Executor,
     stores: Option<Vec<&str>>,

@@ -75,9 +75,8 @@ pub(super) async fn drawer_entries(
     limit: Money,
 ) -> Result<Vec<InboxEntry>, HttpError> {
     let since_ms = page.clock.now_ms() - OPEN_MS;
-    let mut found =
+    let found =
         drawers::unexplained(&page.database.reader, stores, limit, since_ms).await.map_err(HttpError::internal)?;
-    found.truncate(ENTRIES_MAX);
     let names = CashierNames::read(page, found.iter().map(|drawer| drawer.operator.as_str()).collect()).await?;
     let directory = page.site.directory();
     let entry = |drawer: &drawers::UnexplainedDrawer| {
