@@ -94,6 +94,34 @@ fn a_short_drawer_a_short_safe_and_a_short_banking_reach_the_inbox() {
     });
 }
 
+const FLOAT_LEFT: &str = r#"{"do":"close_shift","counted":"3290.00","float_left":"3290.01","expect":{"error.code":"float_over_count"}}
+{"do":"close_shift","counted":"3290.00","float_left":"1000.00","bag":"B-17","reason":"Wrong change","approver":"9"}
+{"do":"settle"}"#;
+const NEXT_SHIFT: &str = r#"{"do":"open_shift","operator":"1","pin":"1111","float":"900.00"}
+{"do":"settle"}"#;
+
+#[test]
+fn a_float_that_stays_in_the_drawer_is_not_in_the_safe() {
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        shop.run(MORNING).await;
+        let owner = shop.visitor("admin").await;
+        enter(&owner, "count", &[("amount", "8,000.00"), ("at", "2026-06-01T07:00")]).await.unwrap();
+        shop.run(FLOAT_LEFT).await;
+        assert_eq!(safe(&owner).await["balance"], "7290.00");
+        let page = owner.page(PAGE).await;
+        assert!(page.contains("In drawers</dt><dd>1,000.00"), "{page}");
+        assert!(page.contains("Wrong change · 1,000.00 left in the drawer"), "{page}");
+        assert!(owner.page("/money/cash/history?store=S1").await.contains("B-17"));
+
+        shop.run(NEXT_SHIFT).await;
+        assert_eq!(safe(&owner).await["balance"], "7390.00", "the next count of the safe shows whether it came");
+        let page = owner.page(PAGE).await;
+        assert!(page.contains("In drawers</dt><dd>900.00") && page.contains("Opened with 100.00 less"), "{page}");
+        shop.close().await;
+    });
+}
+
 #[test]
 fn the_office_counts_the_drawer_of_a_lost_till() {
     in_system(async {

@@ -8,7 +8,8 @@ use sandbox::terminal::{BEER, COFFEE, MILK};
 use sandbox::touch::{MISFITS, ScreenSize, TILL_SIZE, Tablet, VIOLATIONS};
 use serde_json::json;
 
-const SIZES: [ScreenSize; 4] = [
+const SIZES: [ScreenSize; 5] = [
+    ScreenSize { width: 800, height: 480 },
     ScreenSize { width: 1024, height: 600 },
     ScreenSize { width: 768, height: 1024 },
     ScreenSize { width: 390, height: 844 },
@@ -79,6 +80,12 @@ fn every_kind_of_touch_page_is_accessible_and_fits() {
             inspection.check(&page("the change"), ".ask .figure").await;
             inspection.tablet.tap(".bar nav button:last-child").await;
             inspection.check(&page("the menu"), ".option").await;
+            inspection.tablet.press(["4".to_owned()]).await;
+            inspection.check(&page("the count"), ".counting").await;
+            inspection.tablet.key_in("5000").await;
+            inspection.tablet.tap(".go").await;
+            inspection.check(&page("the closing"), ".closing .choice").await;
+            inspection.tablet.tap(".bar nav button").await;
 
             inspection.tablet.pair(&link("self-checkout")).await;
             inspection.tablet.spot_of(".pair .btn").await;

@@ -224,6 +224,10 @@ fn number_ids(value: &mut Value, seen: &mut Vec<String>) {
         Value::Object(fields) => {
             // The fiscal device signs with the time of its own clock.
             fields.retain(|name, value| name != "sign" || !value.is_string());
+            // So does the card terminal on its slips.
+            if let Some(Value::Array(lines)) = fields.get_mut("slip_received").map(|slip| &mut slip["lines"]) {
+                lines.retain(|line| line.as_str().is_none_or(|text| !text.contains(':')));
+            }
             fields.values_mut().for_each(|value| number_ids(value, seen));
         }
         _ => {}

@@ -7,6 +7,7 @@ use db::bulk::{self, UpsertSpec};
 use db::filter::SqlFilter;
 use db::{Executor, QueryExt};
 use domain::books::BookAccount;
+use domain::ids::{OperatorNumber, StoreId};
 use domain::money::Money;
 use domain::receipt::ReceiptKind;
 use domain::receipt::off::OffBy;
@@ -58,7 +59,7 @@ pub(crate) enum LossAction {
     RefundedDeposit,
     BoughtEmpties,
     ExchangedForGiftCard,
-    /// Cash was corrected to a card or a named way that no terminal has approved.
+    /// Cash was corrected to an account, or to a card or a named way that no terminal has approved.
     CorrectedToCard,
     /// A card was booked by hand although the till has a terminal.
     CardByHand,
@@ -90,7 +91,6 @@ impl LossAction {
         }
     }
 
-    /// The sums of these are added to with each receipt. The others are rare, and are read anew from their documents.
     fn is_of_ended_receipt(self) -> bool {
         use LossAction::*;
         !matches!(self, Parked | CardsShort | PaidOut | PickupWithoutReason | OpenedDrawer | Reprinted)
@@ -126,7 +126,8 @@ fn actions_of_receipt(receipt: &Receipt) -> Vec<(LossAction, Money)> {
     }
     match receipt.kind {
         ReceiptKind::Sale if receipt.is_retendered => {
-            actions.push((LossAction::CorrectedToCard, paid(|it| it.tender.is_cashless() && it.proof.is_none())));
+            let is_unproven = |it: &ReceiptTender| it.tender != TenderKind::Cash && it.proof.is_none();
+            actions.push((LossAction::CorrectedToCard, paid(is_unproven)));
         }
         ReceiptKind::Sale => {
             let parts = receipt.lines.iter().filter(|line| !line.voided).flat_map(|line| &line.off);
@@ -256,10 +257,9 @@ impl ActionBatch {
         Ok(())
     }
 
-    /// Reads again what no ended receipt has: sales that are still parked, and what was done at the drawers.
-    pub(crate) async fn read_rare(&mut self, db: &DatabaseTransaction, place: &ActionDay) -> Result<(), DbErr> {
-        self.replace(db, place, |action| !action.is_of_ended_receipt()).await?;
-
+    /// Reads again the sales that are still parked. Any till may have recalled one.
+    async fn read_parked(&mut self, db: &DatabaseTransaction, place: &ActionDay) -> Result<(), DbErr> {
+        self.replace(db, place, |action| action == LossAction::Parked).await?;
         let select = format!(
             "SELECT {COLUMNS} FROM receipt r WHERE {OF_DAY} AND kind = 'parked' AND kind <> 'sale' \
              AND EXISTS (SELECT 1 FROM parked_receipt p WHERE p.uid = r.uid AND p.state = '{PARKED}')"
@@ -268,19 +268,59 @@ impl ActionBatch {
         for receipt in parked.iter().filter_map(|row| row.decode().ok()).filter(|parked| !is_still_owed(parked)) {
             self.add(place.key(&receipt.operator.0, LossAction::Parked), 1, receipt.total, false);
         }
+        Ok(())
+    }
+
+    /// Adds what a document says was done at a drawer.
+    async fn add_at_drawer(&mut self, db: &DatabaseTransaction, document: &Document) -> Result<(), DbErr> {
+        let day_of_shift = async |drawer: DrawerId| drawer.shift(db).await.map(|shift| Some(shift?.business_day));
+        let mut add = |day: Option<NaiveDate>, store: &StoreId, operator: &OperatorNumber, action, amount| {
+            if let Some(day) = day {
+                self.add(ActionDay { day, store: store.to_string() }.key(&operator.0, action), 1, amount, false);
+            }
+        };
+        match document {
+            Document::CashMoved(moved) if moved.amount.is_negative() => {
+                let Some(action) = action_of_move(word_of(&moved.kind), &moved.reason) else { return Ok(()) };
+                let drawer = DrawerId::of(&moved.store, moved.till, moved.shift);
+                let day = day_of_move(db, &drawer, moved.at.timestamp_millis()).await?;
+                add(day, &moved.store, &moved.operator, action, -moved.amount);
+            }
+            Document::AuditNoted(noted) => {
+                let Some(action) = action_of_note(word_of(&noted.kind)) else { return Ok(()) };
+                let day = match noted.business_day {
+                    None => day_of_shift(DrawerId::of(&noted.store, noted.till, noted.shift)).await?,
+                    stated => stated,
+                };
+                add(day, &noted.store, &noted.operator, action, Money::ZERO);
+            }
+            Document::ShiftClosed(closed) => {
+                let Some(short) = cards_short(closed) else { return Ok(()) };
+                let day = day_of_shift(DrawerId::of(&closed.store, closed.till, closed.totals.shift)).await?;
+                add(day, &closed.store, &closed.operator, LossAction::CardsShort, short);
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Reads again all of a day that no ended receipt has: parked sales, and what was done at the drawers.
+    async fn read_rare(&mut self, db: &DatabaseTransaction, place: &ActionDay) -> Result<(), DbErr> {
+        self.read_parked(db, place).await?;
+        self.replace(db, place, |action| !action.is_of_ended_receipt() && action != LossAction::Parked).await?;
 
         let kinds = [AuditKind::DrawerOpened, AuditKind::Reprinted].map(|kind| word_of(&kind));
         let select = format!("SELECT operator, kind FROM audit WHERE {OF_DAY} AND kind IN ('{}')", kinds.join("', '"));
         for StoredNote { operator, kind } in db::sql(select, place.values()).fetch_rows(db).await? {
-            let action = if kind == kinds[0] { LossAction::OpenedDrawer } else { LossAction::Reprinted };
+            let Some(action) = action_of_note(&kind) else { continue };
             self.add(place.key(&operator, action), 1, Money::ZERO, false);
         }
 
         let select = format!("SELECT closing FROM shift WHERE {OF_DAY} AND closing IS NOT NULL");
         let closings: Vec<Vec<u8>> = db::sql(select, place.values()).fetch_column(db).await?;
         for closed in closings.iter().filter_map(|body| from_body::<ShiftClosed>(body).ok()) {
-            if let Some(difference) = closed.card_difference().filter(|difference| difference.is_negative()) {
-                self.add(place.key(&closed.operator.0, LossAction::CardsShort), 1, -difference, false);
+            if let Some(short) = cards_short(&closed) {
+                self.add(place.key(&closed.operator.0, LossAction::CardsShort), 1, short, false);
             }
         }
         self.read_cash_moves(db, place).await
@@ -292,11 +332,7 @@ impl ActionBatch {
         let values = place.values().into_iter().chain([(place.day - SHIFT_DAYS_MAX).into()]);
         let moves: Vec<cash_movement::Model> = db::sql(select, values).fetch_rows(db).await?;
         for moved in moves {
-            let action = match moved.kind == word_of(&CashKind::PaidOut) {
-                true => LossAction::PaidOut,
-                false if moved.reason.trim().is_empty() => LossAction::PickupWithoutReason,
-                false => continue,
-            };
+            let Some(action) = action_of_move(&moved.kind, &moved.reason) else { continue };
             let drawer = DrawerId { store: moved.store, till: moved.till, shift: moved.shift };
             if day_of_move(db, &drawer, moved.at_ms).await? == Some(place.day) {
                 self.add(place.key(&moved.operator, action), 1, Money::from_minor(-moved.amount), false);
@@ -320,32 +356,40 @@ impl ActionBatch {
     }
 }
 
-/// Returns the day whose rare actions this document has changed.
-async fn day_changed_by(db: &DatabaseTransaction, document: &Document) -> Result<Option<ActionDay>, DbErr> {
-    let (store, day) = match document {
-        Document::ReceiptParked(parked) => (&parked.receipt.store, Some(parked.receipt.business_day)),
+/// `kind` is the stored word of a movement that takes cash out.
+fn action_of_move(kind: &str, reason: &str) -> Option<LossAction> {
+    if kind == word_of(&CashKind::PaidOut) {
+        return Some(LossAction::PaidOut);
+    }
+    reason.trim().is_empty().then_some(LossAction::PickupWithoutReason)
+}
+
+fn action_of_note(kind: &str) -> Option<LossAction> {
+    if kind == word_of(&AuditKind::DrawerOpened) {
+        return Some(LossAction::OpenedDrawer);
+    }
+    (kind == word_of(&AuditKind::Reprinted)).then_some(LossAction::Reprinted)
+}
+
+fn cards_short(closed: &ShiftClosed) -> Option<Money> {
+    closed.card_difference().filter(|difference| difference.is_negative()).map(Money::abs)
+}
+
+/// Returns the day whose parked sales this document has changed.
+async fn day_of_parked(db: &DatabaseTransaction, document: &Document) -> Result<Option<ActionDay>, DbErr> {
+    match document {
+        Document::ReceiptParked(parked) => {
+            Ok(Some(ActionDay { day: parked.receipt.business_day, store: parked.receipt.store.to_string() }))
+        }
         Document::ParkedRecalled(recalled) => {
             let parked = receipts::find(db, &ReceiptKey::Uid(recalled.parked)).await?;
             let day_of = |row: StoredReceipt| {
                 Some(ActionDay { day: row.business_day, store: row.decode().ok()?.store.to_string() })
             };
-            return Ok(parked.and_then(day_of));
+            Ok(parked.and_then(day_of))
         }
-        Document::CashMoved(moved) if moved.amount.is_negative() => {
-            let drawer = DrawerId::of(&moved.store, moved.till, moved.shift);
-            (&moved.store, day_of_move(db, &drawer, moved.at.timestamp_millis()).await?)
-        }
-        Document::AuditNoted(noted) if matches!(noted.kind, AuditKind::DrawerOpened | AuditKind::Reprinted) => {
-            let shift = DrawerId::of(&noted.store, noted.till, noted.shift).shift(db).await?;
-            (&noted.store, noted.business_day.or(shift.map(|shift| shift.business_day)))
-        }
-        Document::ShiftClosed(closed) if closed.card_difference().is_some_and(Money::is_negative) => {
-            let shift = DrawerId::of(&closed.store, closed.till, closed.totals.shift).shift(db).await?;
-            (&closed.store, shift.map(|shift| shift.business_day))
-        }
-        _ => return Ok(None),
-    };
-    Ok(day.map(|day| ActionDay { day, store: store.to_string() }))
+        _ => Ok(None),
+    }
 }
 
 /// Adds the documents that have just been stored.
@@ -356,10 +400,13 @@ pub(crate) async fn write(transaction: &DatabaseTransaction, documents: &[&Docum
         if let Some((receipt, kind)) = document.receipt().zip(StoredReceiptKind::of(document)) {
             batch.add_receipt(receipt, kind, receipt.business_day, 1);
         }
-        changed_days.extend(day_changed_by(transaction, document).await?);
+        if !matches!(document, Document::ReceiptClosed(_)) {
+            batch.add_at_drawer(transaction, document).await?;
+            changed_days.extend(day_of_parked(transaction, document).await?);
+        }
     }
     for place in &changed_days {
-        batch.read_rare(transaction, place).await?;
+        batch.read_parked(transaction, place).await?;
     }
     batch.write(transaction, PostingAge::New).await
 }

@@ -5,6 +5,7 @@
 
 mod answer;
 mod causes;
+mod closing;
 mod count;
 mod form;
 mod form_layout;
@@ -50,6 +51,7 @@ use prompt_dialog::PromptState;
 use tapping::TouchState;
 use typing::{PendingLookup, TypingState};
 
+pub use closing::{HandoverField, ShiftClosing};
 pub use count::CountDialog;
 pub use form::{DialogField, FormDialog};
 pub(crate) use form_layout::FormLayout;

@@ -121,6 +121,9 @@ impl Till {
         if is_barred_in_correction(&command) {
             require_plain_receipt(&self.till_state)?;
         }
+        if matches!(command, Do::Return { of: Some(_), .. } | Do::StoreCredit { .. } | Do::CorrectTender { .. }) {
+            self.drop_unused_sale().await?;
+        }
         let pays = matches!(command, Do::Pay { .. } | Do::Burn { .. } | Do::ChangeToPoints { .. });
         if pays || matches!(command, Do::Park { .. } | Do::Order(CustomerOrderCommand::Place(_))) {
             require_checked_age(&mut self.till_state, &self.dialogue.answers).await?;

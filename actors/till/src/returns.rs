@@ -19,7 +19,7 @@ use domain::returns::{self, SoldLine};
 use domain::rights::{RightRequest, TillRight};
 use domain::sale_error::SaleError;
 use domain::serial_number::serial_number;
-use domain::tender::TenderKind;
+use domain::tender::{TenderKind, Wallet};
 use messages::v1::receipt::{FoundReceipt, ending};
 use messages::v1::settings::SaleRules;
 use messages::v1::till::{ReturnLine, TillError, TillReply};
@@ -66,7 +66,6 @@ impl Till {
         kind: TenderKind,
     ) -> Result<TillReply, TillError> {
         self.till_state.may_sell()?;
-        self.drop_unused_sale().await?;
         if self.till_state.receipt().is_some_and(|receipt| receipt.opening().of != Some(of)) {
             return Err(refused(SaleError::ReceiptOpen));
         }
@@ -95,7 +94,7 @@ impl Till {
     }
 
     /// Looking at a customer's or a gift card's balance opens a sale. It must not stand in the way of a return.
-    async fn drop_unused_sale(&mut self) -> Result<(), TillError> {
+    pub(crate) async fn drop_unused_sale(&mut self) -> Result<(), TillError> {
         let is_unused = |sale: &OpenReceipt| {
             sale.opening().kind == ReceiptKind::Sale && sale.lines().is_empty() && sale.order().is_none()
         };
@@ -218,7 +217,7 @@ impl Till {
 }
 
 fn as_repeated_load(mut line: NewLine) -> NewLine {
-    line.traits.load = Some(AccountLoad::repeated());
+    line.traits.load = Some(AccountLoad { is_repeated: true, ..AccountLoad::new(Wallet::Gift, String::new()) });
     line.traits.no_discount = true;
     line
 }

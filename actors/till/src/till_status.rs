@@ -16,6 +16,7 @@ use domain::receipt::{OpenReceipt, ReceiptEvent, ReceiptKind};
 use domain::rights::RightGrant;
 use domain::shift::Shift;
 use domain::tender::TenderKind;
+use messages::v1::document::DrawerHandover;
 use messages::v1::view::TerminalWork;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -118,6 +119,9 @@ pub(crate) struct TillStatus {
     /// It is the last receipt of this shift that was about a customer's order.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) last_order_receipt: Option<ReceiptId>,
+    /// The last closing has left this in the drawer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) float_left: Option<Money>,
 }
 
 impl TillStatus {
@@ -137,6 +141,12 @@ impl TillStatus {
     /// Returns the business day of the last receipt of `shift`, which is the open one.
     pub(crate) fn day_so_far(&self, shift: &Shift) -> NaiveDate {
         self.later_day.unwrap_or(shift.business_day)
+    }
+
+    /// Where nobody says otherwise, a closing leaves as much of the `counted` cash in the drawer as the last one did.
+    pub(crate) fn usual_handover(&self, counted: Money) -> DrawerHandover {
+        let float_left = self.float_left.unwrap_or_default().min(counted).max(Money::ZERO);
+        DrawerHandover { float_left, ..DrawerHandover::default() }
     }
 
     /// Returns the payment whose terminal answer was lost, and whose sale is parked.
@@ -382,7 +392,10 @@ impl TillStatus {
                     shift.move_cash(amount);
                 }
             }
-            FiscalOperation::CloseShift { .. } => self.close_shift(),
+            FiscalOperation::CloseShift { handover, .. } => {
+                self.close_shift();
+                self.float_left = Some(handover.float_left).filter(|left| left.is_positive());
+            }
         }
     }
 

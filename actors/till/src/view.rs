@@ -64,6 +64,7 @@ impl Till {
             till: till_state.settings.till,
             operator: status.operator.as_ref().map(|operator| operator.name.clone()),
             shift: status.shift.as_ref().map(|shift| shift.number),
+            float_left: till_state.status().float_left,
             shift_expired: self.devices.is_shift_expired(till_state),
             shift_overdue: till_state.is_shift_overdue() || self.devices.is_shift_expired(till_state),
             sequence: receipt.map_or(status.next_sequence, |receipt| receipt.opening().sequence),

@@ -105,6 +105,7 @@ impl TerminalWindow {
             shift: None,
             shift_expired: false,
             shift_overdue: false,
+            float_left: None,
             is_clock_in_doubt: false,
             awaits_server: false,
             sequence: 1,

@@ -267,6 +267,42 @@ fn a_gift_card_is_corrected_and_refunded_only_while_it_is_unused() {
     });
 }
 
+const ON_ACCOUNT: &str = r#"{"do":"sell","code":"MUG"}
+{"do":"pay","tender":"cash","amount":"11.99"}
+{"do":"correct_tender","tender":"credit"}
+{"do":"sell","code":"LAMP"}
+{"do":"card","number":"7100000002"}
+{"do":"pay","tender":"credit","number":"7100000002","amount":"60"}
+{"do":"correct_tender","tender":"card"}
+{"do":"sell","code":"BREAD"}
+{"do":"card","number":"7100000002"}
+{"do":"pay","tender":"cash","amount":"6.44"}
+{"do":"correct_tender","tender":"credit"}
+{"do":"settle"}"#;
+
+#[test]
+fn a_sale_is_corrected_from_and_to_its_customers_account() {
+    in_system(async {
+        let mut shop = british_shop::open(Product::Store).await;
+        shop.run(&opening("11-02", "1")).await;
+        expect![[r#"
+            pay: cash 11.99
+            correct_tender: refused, tender_not_taken
+            pay: credit 60.00
+            correct_tender: card 60.00
+            pay: cash 6.44
+            correct_tender: credit 6.44
+        "#]]
+        .assert_eq(&outcomes(&shop.try_run(ON_ACCOUNT).await));
+        let owner = shop.visitor("admin").await;
+        let balances = balances(&owner, &day("11-02")).await;
+        assert_eq!(["card", "cash", "customers"].map(|name| balances[name].to_string()), ["60.00", "511.99", "6.44"]);
+        let firm = shop.chain().customer_accounts("7100000002").await.expect("an answer").expect("an account");
+        assert_eq!(firm[0]["balance"], "-6.44");
+        shop.close().await;
+    });
+}
+
 const SWAPS: &str = r#"{"do":"sell","code":"LAMP","quantity":"4"}
 {"do":"pay","id":"lamps","tender":"cash","amount":"240"}
 {"do":"exchange","of":"@lamps"}

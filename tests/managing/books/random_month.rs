@@ -42,6 +42,7 @@ struct Month {
     sales: Vec<String>,
     orders: Vec<String>,
     gift_cards: Vec<String>,
+    float_left: Money,
     results: Vec<Value>,
     /// The address of a venue's own pages.
     venue_pages: String,
@@ -147,7 +148,9 @@ impl Month {
             self.sell_tickets(day).await;
         }
         let mut lines = Vec::from_iter((0..STEPS_A_DAY).flat_map(|_| self.step()));
-        lines.push(json!({ "do": "close_shift", "counted": self.random.random_range(500..900).to_string() }));
+        let counted = self.random.random_range(500..900);
+        self.float_left = Money::from_minor(i64::from(day % 3) * 25_000);
+        lines.push(json!({ "do": "close_shift", "counted": counted.to_string(), "float_left": self.float_left }));
         self.run(lines).await;
         assert_eq!(
             self.results.last().expect("a closing")["ok"],
@@ -336,7 +339,7 @@ async fn assert_balances_agree(month: &mut Month) {
     assert_eq!(balance("deposits").to_string(), total(&owner, &format!("orders_deposits?{MONTH}"), "held_after").await);
     assert_eq!(balance("stock").to_string(), total(&owner, &format!("stock_turnover?{MONTH}"), "closing").await);
     assert_eq!(balance("suppliers").to_string(), total(&owner, &format!("stock_debts?{MONTH}"), "owed").await);
-    assert_eq!([balance("cash"), balance("exchange")], [Money::ZERO; 2], "every drawer is closed");
+    assert_eq!([balance("cash"), balance("exchange")], [month.float_left, Money::ZERO], "every drawer is closed");
     let over_short = total(&owner, &format!("shifts?{MONTH}"), "over_short").await;
     assert_eq!((-debits(&owner, MONTH).await["over_short"]).to_string(), over_short);
 }
@@ -368,6 +371,7 @@ fn trade_a_month(product: Product) {
         let shop = british_shop::open(product).await;
         let random = StdRng::seed_from_u64(seed + product as u64);
         let mut month = Month {
+            float_left: Money::ZERO,
             shop,
             product,
             random,

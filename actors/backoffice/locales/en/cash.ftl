@@ -118,3 +118,5 @@ exceptions-discounts = Discounts
 exceptions-parked = Left parked
 exceptions-share = Of sales
 cash-cards-differ = Cards: { $difference }
+cash-float-left = { $amount } left in the drawer
+cash-float-lacking = Opened with { $amount } less than was left

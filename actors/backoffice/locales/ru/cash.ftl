@@ -111,3 +111,5 @@ exceptions-discounts = Скидки
 exceptions-parked = Осталось отложено
 exceptions-share = От продаж
 cash-cards-differ = Карты: { $difference }
+cash-float-left = В ящике оставлено { $amount }
+cash-float-lacking = Открыта с суммой на { $amount } меньше оставленной

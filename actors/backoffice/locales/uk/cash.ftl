@@ -111,3 +111,5 @@ exceptions-discounts = Знижки
 exceptions-parked = Лишилося відкладено
 exceptions-share = Від продажів
 cash-cards-differ = Картки: { $difference }
+cash-float-left = У скриньці залишено { $amount }
+cash-float-lacking = Відкрита із сумою, на { $amount } меншою за залишену

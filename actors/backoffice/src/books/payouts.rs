@@ -15,7 +15,6 @@ use domain::money::Money;
 use program::books::{self, AREA, BookRange, DatedMove, PostingAge};
 use program::feature::NodeContext;
 use program::records::Author;
-use program::recovery::RedoOutcome;
 use schemars::JsonSchema;
 use sea_orm::{DatabaseTransaction, DbErr};
 use serde::{Deserialize, Serialize};
@@ -122,7 +121,7 @@ impl PayoutState {
         let row = |it: &SettledPayment| [it.day.into(), it.payment.as_str().into(), self.id.as_str().into()];
         bulk::write(transaction, &SETTLED_PAYMENT, self.settled.iter().flat_map(row).collect()).await?;
         let moves = self.payout.as_ref().map(Payout::moves).unwrap_or_default();
-        books::post(transaction, &format!("payout/{}", self.id), moves, PostingAge::New).await
+        books::post(transaction, &source_of(&self.id), moves, PostingAge::New).await
     }
 }
 
@@ -171,15 +170,11 @@ pub(crate) async fn write(
     Ok(true)
 }
 
+/// The books know a payout by this.
+pub(crate) fn source_of(id: &str) -> String {
+    format!("payout/{id}")
+}
+
 pub(crate) fn redo_after_restores(context: &NodeContext) {
-    let database = context.database.clone();
-    context.restore_steps.redo_dated(REDO, async move |state: PayoutState, at_ms| {
-        if books::awaits_closing(&database.reader, at_ms).await? {
-            return Ok(RedoOutcome::NotYet);
-        }
-        let transaction = database.begin().await?;
-        state.put(&transaction).await?;
-        transaction.commit().await?;
-        Ok(RedoOutcome::Done)
-    });
+    books::redo_after_closings(context, REDO, PayoutState::put);
 }

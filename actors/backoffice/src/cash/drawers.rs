@@ -13,7 +13,7 @@ use domain::money::Money;
 use domain::shift::{CLOCKS_DIFFER_MAX, SHIFT_MAX};
 use domain::word::word_of;
 use messages::codec::from_body;
-use messages::v1::document::{CashKind, ShiftClosed};
+use messages::v1::document::{CashKind, DrawerHandover, ShiftClosed};
 use migrations::trade::{cash_entry, cash_movement, shift};
 use sea_orm::{ColumnTrait, Condition, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect};
 use sea_orm::{Select, Value};
@@ -80,7 +80,14 @@ pub(crate) struct DrawerClosing {
     pub(crate) is_counted: bool,
     /// The card terminal's slip had this much more than the receipts, if the cashier has keyed its total.
     pub(crate) card_difference: Option<Money>,
+    pub(crate) handover: DrawerHandover,
     pub(crate) explanation: Option<CashEntry>,
+}
+
+impl DrawerClosing {
+    pub(super) fn to_safe(&self) -> Money {
+        self.counted - self.handover.float_left
+    }
 }
 
 pub(crate) struct Drawer {
@@ -92,6 +99,8 @@ pub(crate) struct Drawer {
     /// It is the day of its last receipt. Only [`one`] knows that of a closed drawer.
     pub(super) last_day: NaiveDate,
     pub(crate) float: Money,
+    /// The shift before has left this in it.
+    float_found: Money,
     pub(crate) moves: Vec<DrawerMove>,
     /// Receipts have left this in it.
     takings: Money,
@@ -110,10 +119,23 @@ impl Drawer {
             && let Some(CashEntry { at_ms, amount: Some(counted), .. }) = explanation
         {
             let expected = self.expected();
-            self.closing =
-                Some(DrawerClosing { at_ms, expected, counted, is_counted: true, card_difference: None, explanation });
+            let handover = DrawerHandover::default();
+            self.closing = Some(DrawerClosing {
+                at_ms,
+                expected,
+                counted,
+                is_counted: true,
+                card_difference: None,
+                handover,
+                explanation,
+            });
         }
         self
+    }
+
+    /// It is below zero if the shift began with less than was left for it, and the rest went to the safe.
+    pub(crate) fn float_from_safe(&self) -> Money {
+        self.float - self.float_found
     }
 
     fn changes(&self) -> impl Iterator<Item = Money> {
@@ -169,12 +191,14 @@ fn closing_of(row: &shift::Model, explanation: Option<CashEntry>) -> Option<Draw
     let at_ms = row.closed_ms?;
     let explanation = explanation.filter(|entry| entry.at_ms >= at_ms - CLOCKS_DIFFER_MS);
     let recounted = explanation.as_ref().and_then(|entry| entry.amount);
+    let closed = row.closing.as_deref().and_then(|body| from_body::<ShiftClosed>(body).ok());
     Some(DrawerClosing {
         at_ms,
         expected: Money::from_minor(row.counted? - row.over_short?),
         counted: recounted.or(row.counted.map(Money::from_minor))?,
         is_counted: recounted.is_some() || was_counted(row),
-        card_difference: row.closing.as_deref().and_then(|body| from_body::<ShiftClosed>(body).ok()?.card_difference()),
+        card_difference: closed.as_ref().and_then(ShiftClosed::card_difference),
+        handover: closed.map(|closed| closed.handover).unwrap_or_default(),
         explanation,
     })
 }
@@ -222,6 +246,45 @@ pub(super) async fn one(db: &dyn Executor, id: &DrawerId) -> Result<Option<Drawe
     Ok(assemble(db, vec![shift], movements, takings, explained).await?.pop())
 }
 
+fn float_left_by(row: &shift::Model) -> Money {
+    #[derive(Deserialize)]
+    struct HandingOver {
+        #[serde(default)]
+        handover: DrawerHandover,
+    }
+    let closed = row.closing.as_deref().and_then(|body| from_body::<HandingOver>(body).ok());
+    closed.map_or(Money::ZERO, |closed| closed.handover.float_left)
+}
+
+/// Returns by their keys what the drawers of one store held when their shifts began.
+async fn floats_found(db: &dyn Executor, shifts: &[shift::Model]) -> Result<BTreeMap<String, Money>, DbErr> {
+    let by_number = BTreeMap::from_iter(shifts.iter().map(|row| ((row.till, row.shift), row)));
+    let mut found = BTreeMap::new();
+    for row in shifts {
+        let left = match by_number.get(&(row.till, row.shift - 1)) {
+            Some(before) => float_left_by(before),
+            None => {
+                let earlier = shift::Entity::find()
+                    .filter(shift::Column::Store.eq(&row.store))
+                    .filter(shift::Column::Till.eq(row.till))
+                    .filter(shift::Column::Shift.lt(row.shift));
+                let before = earlier.order_by_desc(shift::Column::Shift).fetch_optional(db).await?;
+                before.as_ref().map_or(Money::ZERO, float_left_by)
+            }
+        };
+        found.insert(drawer_key(row.till, row.shift), left);
+    }
+    Ok(found)
+}
+
+/// Adds up the floats that wait in a store's closed drawers.
+pub(crate) async fn floats_waiting(db: &dyn Executor, store: &str) -> Result<Money, DbErr> {
+    let select = "SELECT s.* FROM shift s JOIN (SELECT till, MAX(shift) AS shift FROM shift WHERE store = $1 GROUP BY till) \
+                  AS last USING (till, shift) WHERE s.store = $1";
+    let last_shifts: Vec<shift::Model> = db::sql(select, [store.into()]).fetch_rows(db).await?;
+    Ok(last_shifts.iter().map(float_left_by).sum())
+}
+
 async fn assemble(
     db: &dyn Executor,
     shifts: Vec<shift::Model>,
@@ -239,6 +302,7 @@ async fn assemble(
     let explained = entries::read(db, explained).await?.into_iter().map(|entry| (entry.about.clone(), entry));
     let mut explanations = BTreeMap::from_iter(explained);
 
+    let mut floats_found = floats_found(db, &shifts).await?;
     let drawer = |row: shift::Model| {
         let key = drawer_key(row.till, row.shift);
         let taken = takings.iter().find(|taken| taken.till == row.till && taken.shift == row.shift);
@@ -250,6 +314,7 @@ async fn assemble(
             first_day: row.business_day,
             last_day: taken.map_or(row.business_day, |taken| taken.last_day),
             float: Money::from_minor(row.drawer_float),
+            float_found: floats_found.remove(&key).unwrap_or_default(),
             moves: moves.remove(&key).unwrap_or_default(),
             takings: Money::from_minor(taken.map_or(0, |taken| taken.cash)),
             closing: closing_of(&row, explanation.clone()),

@@ -18,7 +18,6 @@ use migrations::trade::cash_entry::{ActiveModel, Column, Entity, Model};
 use program::books;
 use program::feature::NodeContext;
 use program::records::Author;
-use program::recovery::RedoOutcome;
 use runtime::clock::Clock;
 use schemars::JsonSchema;
 use sea_orm::sea_query::{Expr, OnConflict};
@@ -333,14 +332,5 @@ pub(crate) async fn void(database: &Database, author: Author<'_>, entry: CashEnt
 }
 
 pub(crate) fn redo_after_restores(context: &NodeContext) {
-    let database = context.database.clone();
-    context.restore_steps.redo_dated(REDO, async move |entry: CashEntry, at_ms| {
-        if books::awaits_closing(&database.reader, at_ms).await? {
-            return Ok(RedoOutcome::NotYet);
-        }
-        let transaction = database.begin().await?;
-        entry.put(&transaction).await?;
-        transaction.commit().await?;
-        Ok(RedoOutcome::Done)
-    });
+    books::redo_after_closings(context, REDO, CashEntry::put);
 }

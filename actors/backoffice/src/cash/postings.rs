@@ -2,6 +2,7 @@
 //! can be called after any change, and again.
 
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
 use chrono::NaiveDate;
 use db::QueryExt;
@@ -19,21 +20,27 @@ use runtime::spec::ChildSpec;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter};
 
-use super::drawers::{self, Drawer, DrawerId};
+use super::drawers::{self, DrawerId};
 use super::entries::{self, CashEntry, CashEntryKind};
 use super::safe::SafeBook;
 
 const DRAWERS_AT_ONCE: i64 = 100;
 
 /// What a till does to its drawer counts for the day of the shift's last receipt before it.
-async fn day_at(db: &DatabaseTransaction, id: &DrawerId, drawer: &Drawer, at_ms: i64) -> Result<NaiveDate, DbErr> {
-    if drawer.last_day <= drawer.first_day {
-        return Ok(drawer.first_day);
+async fn day_at(
+    db: &DatabaseTransaction,
+    id: &DrawerId,
+    days: &RangeInclusive<NaiveDate>,
+    at_ms: i64,
+) -> Result<NaiveDate, DbErr> {
+    let first_day = *days.start();
+    if *days.end() <= first_day {
+        return Ok(first_day);
     }
     let select = "SELECT MAX(business_day) FROM receipt WHERE store = $1 AND till = $2 AND shift = $3 AND at_ms <= $4";
     let day: Option<Option<NaiveDate>> =
         db::sql(select, id.values().into_iter().chain([at_ms.into()])).fetch_value(db).await?;
-    Ok(day.flatten().unwrap_or(drawer.first_day).max(drawer.first_day))
+    Ok(day.flatten().unwrap_or(first_day).max(first_day))
 }
 
 /// Returns `None` while the shift is not known.
@@ -42,21 +49,25 @@ pub(crate) async fn day_of_move(
     id: &DrawerId,
     at_ms: i64,
 ) -> Result<Option<NaiveDate>, DbErr> {
-    let Some(drawer) = drawers::one(db, id).await? else { return Ok(None) };
-    day_at(db, id, &drawer, at_ms).await.map(Some)
+    let Some(shift) = id.shift(db).await? else { return Ok(None) };
+    let select = "SELECT MAX(business_day) FROM sales_shift WHERE store = $1 AND till = $2 AND shift = $3";
+    let last_day: Option<Option<NaiveDate>> = db::sql(select, id.values()).fetch_value(db).await?;
+    let days = shift.business_day..=last_day.flatten().unwrap_or(shift.business_day);
+    day_at(db, id, &days, at_ms).await.map(Some)
 }
 
 async fn post_drawer_as(db: &DatabaseTransaction, id: &DrawerId, age: PostingAge) -> Result<(), DbErr> {
     let Some(drawer) = drawers::one(db, id).await? else { return Ok(()) };
     let dated = |day, kind, amount| DatedMove { day, store: id.store.clone(), moved: BookMove::new(kind, amount) };
-    let mut moves = vec![dated(drawer.first_day, MoveKind::Float, drawer.float)];
+    let days = drawer.first_day..=drawer.last_day;
+    let mut moves = vec![dated(drawer.first_day, MoveKind::Float, drawer.float_from_safe())];
     for step in &drawer.moves {
-        moves.push(dated(day_at(db, id, &drawer, step.at_ms).await?, step.moved.kind, step.moved.amount));
+        moves.push(dated(day_at(db, id, &days, step.at_ms).await?, step.moved.kind, step.moved.amount));
     }
     if let Some(closing) = &drawer.closing {
         let day = drawer.last_day.max(drawer.first_day);
         moves.push(dated(day, MoveKind::DrawerDifference, closing.counted - closing.expected));
-        moves.push(dated(day, MoveKind::Closing, closing.counted));
+        moves.push(dated(day, MoveKind::Closing, closing.to_safe()));
     }
     books::post(db, &id.source(), moves, age).await?;
     post_counts(db, &id.store, drawer.opened_ms).await

@@ -117,12 +117,12 @@ fn events_of_drawer(drawer: &Drawer) -> Vec<DatedEvent> {
             ..SafeLine::default()
         },
     };
-    let float = CashMove { kind: MoveKind::Float, amount: drawer.float };
+    let float = CashMove { kind: MoveKind::Float, amount: drawer.float_from_safe() };
     let mut events = vec![event(drawer.opened_ms, float, "", "")];
     events.extend(drawer.moves.iter().map(|step| event(step.at_ms, step.moved, &step.operator, &step.reason)));
     if let Some(closing) = &drawer.closing {
-        let counted = CashMove { kind: MoveKind::Closing, amount: closing.counted };
-        events.push(event(closing.at_ms, counted, &drawer.operator, ""));
+        let counted = CashMove { kind: MoveKind::Closing, amount: closing.to_safe() };
+        events.push(event(closing.at_ms, counted, &drawer.operator, &closing.handover.bag));
     }
     events
 }

@@ -75,6 +75,7 @@ pub(super) fn closing(store: &str, till: u32, shift: u32, when: &str, sales: &[R
         approver: None,
         devices: None,
         cards: None,
+        handover: Default::default(),
     }
 }
 

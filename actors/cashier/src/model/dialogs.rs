@@ -119,6 +119,7 @@ pub(crate) fn form(form: &FormDialog, view: &TillView, texts: &ScreenTexts) -> D
             rows.push(DialogRow::Sum { left: texts.tr("order-kind-order"), right: form.subject.clone() });
         }
         FormKind::Gift { amount } => rows.push(sum(texts, "field-amount", amount)),
+        FormKind::OpenShift => rows.extend(view.float_left.map(|left| sum(texts, "float-was-left", left))),
         _ => {}
     }
     rows.extend(fields(form, texts));
@@ -164,11 +165,8 @@ fn confirmation(question: &Confirmation, screen: &Screen, view: &TillView, texts
         }
         Confirmation::CloseExpired => (texts.tr("ask-close-expired"), vec![text("ask-close-expired-what")]),
         Confirmation::Number { number, .. } => return unusual_number(*number, view, texts),
-        Confirmation::CloseShift { counted, over_short, cards_expected, causes, open_checks } => {
-            let mut rows = reports::open_checks_summary(open_checks, texts);
-            rows.extend(reports::count_rows(counted.amount, *over_short, texts));
-            rows.extend(counted.cards.into_iter().flat_map(|cards| reports::card_rows(cards, *cards_expected, texts)));
-            rows.extend(causes::rows(causes, texts));
+        Confirmation::CloseShift(closing) => {
+            let mut rows = reports::closing_rows(closing, texts);
             rows.extend([DialogRow::Blank, text(if cannot_print { "paper-close" } else { "ask-close-what" })]);
             return warning_dialog(texts.tr("ask-close"), rows, texts.tr("foot-close-shift"));
         }
@@ -200,7 +198,7 @@ fn tender_correction(sale: &Receipt, screen: &Screen, view: &TillView, texts: &S
     let left = format!("{:08}  {}", sale.sequence, paid.join(", "));
     let mut rows =
         vec![DialogRow::Sum { left, right: texts.money(sale.total) }, DialogRow::Text(texts.tr("ask-correct-what"))];
-    for tender in corrected_tenders(view) {
+    for tender in corrected_tenders(view, sale) {
         if let Some(key) = screen.shop.keys_of(CashierAction::Pay(tender)).next() {
             rows.push(DialogRow::Pair { left: key.to_owned(), right: texts.tr(&tender_key(tender)) });
         }

@@ -333,8 +333,8 @@ fn unsent(view: &TillView, texts: &ScreenTexts, now: DateTime<FixedOffset>) -> S
 pub(super) fn keys(screen: &Screen, view: &TillView, stage: ScreenStage, texts: &ScreenTexts) -> Vec<(String, String)> {
     let fixed: &[(&str, &'static str)] = match (&screen.overlay.page, stage) {
         (ScreenPage::Ask(Confirmation::Number { .. }), _) => &[("*", "key-yes"), ("Esc", "key-no")],
-        (ScreenPage::Ask(Confirmation::CloseShift { .. }), _) => {
-            &[("Z", "key-close-shift"), ("R", "key-recount"), ("Esc", "key-back")]
+        (ScreenPage::Ask(Confirmation::CloseShift(_)), _) => {
+            &[("F", "key-float-left"), ("B", "key-bag"), ("W", "key-why"), ("Z", "key-close-shift")]
         }
         (_, ScreenStage::Asking) if screen.prompt.asks_yes_or_no() => {
             &[("+", "key-yes"), ("Esc", "key-no"), ("F1", "key-help")]

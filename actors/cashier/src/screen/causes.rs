@@ -15,8 +15,8 @@ impl CashierOverlay {
     /// Returns the causes that are on the screen.
     pub(super) fn causes(&self) -> &[DrawerCause] {
         match &self.page {
-            ScreenPage::Report { report: InfoDialog::Count { causes, .. }, .. }
-            | ScreenPage::Ask(Confirmation::CloseShift { causes, .. }) => causes,
+            ScreenPage::Report { report: InfoDialog::Count { causes, .. }, .. } => causes,
+            ScreenPage::Ask(Confirmation::CloseShift(closing)) => &closing.causes,
             _ => &[],
         }
     }
@@ -32,7 +32,7 @@ impl Screen {
     pub(super) fn correct_cause(&mut self, row: usize) -> Option<ScreenEffect> {
         let cause = self.overlay.causes().get(row)?.clone();
         let is_closing = matches!(self.overlay.page, ScreenPage::Ask(_));
-        let has_cards = matches!(&self.overlay.page, ScreenPage::Ask(Confirmation::CloseShift { counted, .. }) if counted.cards.is_some());
+        let has_cards = self.overlay.closing().is_some_and(|closing| closing.counted.cards.is_some());
         match cause.correction {
             None => {
                 self.overlay.notice = Some(Notice::Plain("cause-no-correction"));

@@ -61,7 +61,7 @@ impl CountDialog {
             minor = worth.minor().checked_mul(i64::from(count))?.checked_add(minor)?;
             pieces.push(DenominationCount { worth: *worth, count });
         }
-        Some(CountedCash { amount: Money::from_minor(minor), pieces, cards })
+        Some(CountedCash { pieces, cards, ..Money::from_minor(minor).into() })
     }
 
     /// Returns the entry that the cursor is in.

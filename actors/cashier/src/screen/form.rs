@@ -124,6 +124,7 @@ impl FormDialog {
             FormKind::SignOn => TillCommand::SignOn { operator, pin },
             FormKind::OpenShift => TillCommand::OpenShift { operator, pin, float: amount },
             FormKind::MoveCash(kind) => TillCommand::MoveCash { kind, amount, reason },
+            FormKind::Handover(_) => return None,
             FormKind::OpenDrawer => TillCommand::OpenDrawer { reason },
             FormKind::CheckPrice => TillCommand::CheckPrice { data: code },
             FormKind::CheckStock => TillCommand::CheckStock { data: code },
@@ -273,6 +274,11 @@ impl Screen {
             matches!(form.kind, FormKind::Gift { .. } | FormKind::Burn | FormKind::Buyer { is_on_payment: true });
         let empty = form.fields.get(form.at).is_none_or(|field| field.value.is_empty());
         let step = if key.code == KeyCode::Esc && empty && !self.scripted { FormStep::Leave } else { form.key(key) };
+        if let (FormKind::Handover(field), FormStep::Leave | FormStep::Done(_)) = (form.kind, &step) {
+            let text = matches!(step, FormStep::Done(_)).then(|| form.fields[0].value.take());
+            self.overlay.return_to_closing();
+            return self.overlay.set_handover(field, &text?);
+        }
         if matches!(step, FormStep::Leave) {
             self.overlay.page = if is_part_of_payment { ScreenPage::Payment } else { ScreenPage::Base };
         }

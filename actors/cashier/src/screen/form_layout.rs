@@ -6,12 +6,16 @@ use domain::quantity::Unit;
 use messages::v1::document::CashKind;
 use messages::v1::till::AttendantTask;
 
+use super::HandoverField;
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FormKind {
     SignOn,
     /// Sign on and open the shift in one.
     OpenShift,
     MoveCash(CashKind),
+    /// It leads back to the closing of the shift.
+    Handover(HandoverField),
     OpenDrawer,
     CheckPrice,
     CheckStock,
@@ -112,7 +116,7 @@ impl FormKind {
     /// Tells whether Enter may pass over the field at this place.
     pub(super) fn may_leave_empty(self, place: usize) -> bool {
         match self {
-            FormKind::FindOrder => true,
+            FormKind::FindOrder | FormKind::Handover(_) => true,
             FormKind::Mail => false,
             FormKind::PlaceOrder(_) => place > 0,
             // A PIN is not always required.
@@ -141,6 +145,9 @@ impl FormKind {
                 };
                 titled(title, &[(Amount, "field-amount"), REASON])
             }
+            FormKind::Handover(HandoverField::Reason) => titled("closing-why", &[REASON]),
+            FormKind::Handover(HandoverField::FloatLeft) => titled("closing-float", &[(Amount, "field-amount")]),
+            FormKind::Handover(HandoverField::Bag) => titled("closing-to-safe", &[(Code, "closing-bag")]),
             FormKind::OpenDrawer => with_lead("form-drawer", "lead-drawer", &[REASON]),
             FormKind::CheckPrice => with_lead("form-price", "lead-price", &[(Code, "field-code")]),
             FormKind::CheckStock => with_lead("menu-stock", "lead-stock", &[(Code, "field-code")]),

@@ -5,13 +5,13 @@ use domain::money::Money;
 use domain::tender::TenderKind;
 use messages::v1::document::CashKind;
 use messages::v1::orders::CustomerOrderCommand;
+use messages::v1::receipt::Receipt;
 use messages::v1::till::TillCommand;
 use messages::v1::view::TillView;
 use tui::input::ScreenEffect;
 use tui::key::{KeyCode, KeyEvent};
 use tui::navigation::by_digit;
 
-use super::count::is_recount;
 use super::{CashierOverlay, Confirmation, FormDialog, FormKind, Screen, ScreenPage};
 use crate::actions::{self, ActionScope, CashierAction};
 
@@ -135,11 +135,12 @@ const SETTLE: [MenuRow; 2] = [
     row('2', "menu-settle-not-made", MenuAction::Form(FormKind::Settle { made: false })),
 ];
 
-/// Lists the tenders to which a sale can be corrected at this till.
-pub fn corrected_tenders(view: &TillView) -> impl Iterator<Item = TenderKind> {
+/// Lists the tenders to which `sale` can be corrected at this till.
+pub fn corrected_tenders(view: &TillView, sale: &Receipt) -> impl Iterator<Item = TenderKind> {
     let qr = view.counter.has_qr_terminal.then_some(TenderKind::Qr);
     let named = (!view.ways.is_empty()).then_some(TenderKind::Named);
-    [TenderKind::Cash, TenderKind::Card].into_iter().chain(qr).chain(named)
+    let on_account = sale.may_go_on_account().then_some(TenderKind::Credit);
+    [TenderKind::Cash, TenderKind::Card].into_iter().chain(qr).chain(named).chain(on_account)
 }
 
 /// Lists the rows of a menu in digit order; the cashier's menu lists the actions that have a digit. Never change a
@@ -255,18 +256,17 @@ impl Screen {
         if by_digit(key.code).is_some_and(|row| self.overlay.choose_retendered(row)) {
             return None;
         }
-        let tender = match self.shop.act_of(&key, ActionScope::Payment) {
-            Some(CashierAction::Pay(tender)) => corrected_tenders(view).find(|offered| *offered == tender),
+        let tender = match (self.shop.act_of(&key, ActionScope::Payment), &question) {
+            (Some(CashierAction::Pay(tender)), Confirmation::CorrectTender(sale)) => {
+                corrected_tenders(view, sale).find(|offered| *offered == tender)
+            }
             _ => None,
         };
 
         // Questions that follow a typed number have keys of their own: Enter and + are what the hand presses next.
         let is_confirmed = match question {
             Confirmation::Number { .. } => matches!(key.code, KeyCode::Char('*' | 'y' | 'Y' | 'д' | 'Д')),
-            Confirmation::CloseShift { .. } if is_recount(key) => {
-                return self.open_closing_count(view);
-            }
-            Confirmation::CloseShift { .. } => matches!(key.code, KeyCode::Char('z' | 'Z' | 'я' | 'Я')),
+            Confirmation::CloseShift(closing) => return self.key_on_closing(view, closing, key),
             Confirmation::Void { .. } => matches!(key.code, KeyCode::Enter | KeyCode::Char('-') | KeyCode::Delete),
             Confirmation::CorrectTender(_) => tender.is_some(),
             _ => key.code == KeyCode::Enter,
@@ -287,9 +287,7 @@ impl Screen {
                 self.send_by_hand(*command)
             }
             _ if !is_confirmed => None,
-            Confirmation::CloseShift { counted, .. } => {
-                self.send_by_hand(TillCommand::CloseShift { counted: Some(counted) })
-            }
+            Confirmation::CloseShift(_) => None,
             Confirmation::Void { line } => self.send_by_hand(TillCommand::VoidLine { line, quantity: None }),
             Confirmation::Cancel | Confirmation::GiveUp => self.send_by_hand(TillCommand::Cancel),
             Confirmation::CloseExpired => self.send_by_hand(TillCommand::CloseShift { counted: None }),

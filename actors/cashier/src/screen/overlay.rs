@@ -7,7 +7,7 @@ use messages::v1::till::TillCommand;
 use tui::input::ScreenEffect;
 
 use super::run::CODE_DIGITS_MIN;
-use super::{Notice, ScreenPage};
+use super::{Notice, ScreenPage, ShiftClosing};
 
 /// Most unread refusals; in a longer run the oldest are dropped.
 const REFUSALS_MAX: usize = 20;
@@ -34,6 +34,8 @@ pub struct UnreadError {
 pub struct CashierOverlay {
     pub(crate) page: ScreenPage,
     pub(crate) notice: Option<Notice>,
+    /// It waits here while one of its forms is open.
+    pub(super) closing_behind: Option<Box<ShiftClosing>>,
     refusals: VecDeque<UnreadError>,
 }
 

@@ -7,9 +7,11 @@ use domain::tender::TenderKind;
 use messages::v1::document::ShiftTotals;
 use messages::v1::receipt::Receipt;
 use messages::v1::stock::ItemStock;
-use messages::v1::till::{CountedCash, ItemShown, OpenCheck, PriceExplanation, Printout, TillCommand};
+use messages::v1::till::{ItemShown, OpenCheck, PriceExplanation, Printout, TillCommand};
 
-use super::{CashierMenu, CountDialog, FormDialog, ListDialog, ReturnDialog, SearchDialog, UnusualNumber};
+use super::{
+    CashierMenu, CountDialog, FormDialog, ListDialog, ReturnDialog, SearchDialog, ShiftClosing, UnusualNumber,
+};
 
 /// A success message, cleared by the next key. The first field is the key of its text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,15 +40,7 @@ pub(crate) enum Confirmation {
     GiveUp,
     /// Close a shift that is too old, without a count.
     CloseExpired,
-    /// Close the shift with this count. A blind count has no `over_short`.
-    CloseShift {
-        counted: CountedCash,
-        over_short: Option<Money>,
-        /// The receipts say that cards were charged this much.
-        cards_expected: Option<Money>,
-        causes: Vec<DrawerCause>,
-        open_checks: Vec<OpenCheck>,
-    },
+    CloseShift(Box<ShiftClosing>),
     /// Was this sale really paid in this way, as a count suggests?
     Retender {
         receipt: u64,

@@ -12,7 +12,7 @@ use tui::tap::{KeyboardLayer, ReceiptDelivery, ScreenTap, SeenTap};
 
 use super::scene::SceneCounter;
 use super::typing::TypingState;
-use super::{CashierMenu, CashierOverlay, FormDialog, Screen, ScreenPage, ScreenStage};
+use super::{CashierMenu, CashierOverlay, FormDialog, HandoverField, Screen, ScreenPage, ScreenStage};
 use crate::actions::{self, ActionScope, CashierAction};
 use crate::shop::CommandWord;
 
@@ -90,6 +90,8 @@ impl Screen {
             ScreenTap::Parked => return self.send_by_hand(TillCommand::ListParked),
             ScreenTap::Dismiss => self.dismiss_all(),
             ScreenTap::Amount(amount) if matches!(stage, ScreenStage::Payment { .. }) => self.entry.set(&amount),
+            ScreenTap::Amount(amount) => return self.overlay.set_handover(HandoverField::FloatLeft, &amount),
+            ScreenTap::Reason(reason) => return self.overlay.set_handover(HandoverField::Reason, &reason),
             ScreenTap::Field(place) => self.focus_field(view, place),
             ScreenTap::Group(group) => self.touch.group = group,
             ScreenTap::Keyboard(layer) => self.touch.keyboard = layer,
@@ -108,10 +110,7 @@ impl Screen {
             }
             ScreenTap::TakeBack { line, quantity } => self.overlay.take_back(line, quantity),
             ScreenTap::SelfService => self.hand_to_customers(),
-            ScreenTap::Amount(_)
-            | ScreenTap::Quantity { .. }
-            | ScreenTap::Remove { .. }
-            | ScreenTap::Percent { .. } => {}
+            ScreenTap::Quantity { .. } | ScreenTap::Remove { .. } | ScreenTap::Percent { .. } => {}
             ScreenTap::Language(_) | ScreenTap::Help(_) | ScreenTap::Attend(_) | ScreenTap::Product(_) => {}
         }
         None

@@ -2,6 +2,7 @@
 
 mod bar;
 mod button;
+mod closing;
 mod count;
 mod display;
 mod keyboard;
@@ -160,8 +161,9 @@ fn till_page(source: &PageSource<'_>) -> String {
         ScreenPage::Count(dialog) if stage == ScreenStage::Count => Some(dialog),
         _ => None,
     };
+    let closing = source.screen.overlay.closing();
     // The count stands in place of a product's own page too.
-    let page = page.filter(|_| counting.is_none());
+    let page = page.filter(|_| counting.is_none() && closing.is_none());
     let training = source.view.training.then(|| source.texts.tr("tap-training"));
     let busy = Some(model.prompt.busy.clone()).filter(|busy| !busy.is_empty() && sheet.is_none());
     html(&TillScreenPage {
@@ -171,17 +173,19 @@ fn till_page(source: &PageSource<'_>) -> String {
         title: page.map_or(&model.mode, |page| &page.title).clone(),
         bar: TopBar::new(source, &model),
         banners: training.into_iter().chain(source.product.banners.clone()).chain(model.banner.clone()).collect(),
-        work: match (page, counting) {
-            (Some(page), _) => product::work(source, page),
-            (_, Some(dialog)) => count::work(source, dialog),
+        work: match (page, counting, closing) {
+            (Some(page), ..) => product::work(source, page),
+            (_, Some(dialog), _) => count::work(source, dialog),
+            (.., Some(check)) => closing::work(source, check),
             _ if is_paying => payment::work(source),
             _ => sale::work(source, busy),
         },
         sheet: sheet.as_ref().map(html).or_else(|| product::own_sheet(page?)),
         // A message stands above the total, where it moves no tile and no key from under a finger.
-        side: match (page, counting) {
-            (Some(page), _) => product::side(page, message),
-            (_, Some(dialog)) => count::side(source, dialog, message),
+        side: match (page, counting, closing) {
+            (Some(page), ..) => product::side(page, message),
+            (_, Some(dialog), _) => count::side(source, dialog, message),
+            (.., Some(check)) => closing::side(source, check, message),
             _ if is_paying => payment::side(source, message),
             _ => sale::side(source, message),
         },

@@ -70,6 +70,7 @@ pub(crate) fn empty() -> TillView {
         place: Box::default(),
         shift: Some(118),
         shift_expired: false,
+        float_left: None,
         shift_overdue: false,
         is_clock_in_doubt: false,
         awaits_server: false,

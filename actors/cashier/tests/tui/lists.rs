@@ -133,8 +133,11 @@ fn a_search_is_asked_while_typing_and_late_answers_are_dropped() {
 #[tokio::test]
 async fn a_drawer_is_counted_piece_by_piece_or_as_a_sum() {
     let pieces = |worth: &str, count| DenominationCount { worth: money(worth), count };
-    let counted =
-        CountedCash { amount: money("11500"), pieces: vec![pieces("5000", 2), pieces("500", 3)], cards: None };
+    let counted = CountedCash {
+        amount: money("11500"),
+        pieces: vec![pieces("5000", 2), pieces("500", 3)],
+        ..CountedCash::default()
+    };
     let keys = "<F9>5<Down>2<Enter><Enter><Enter>3<Enter><+><Enter>";
     assert_eq!(Fingers::on(empty()).press(keys).await, [TillCommand::Count { counted: counted.clone() }]);
     let keys = "<F9>4<Down>2<Down><Down><Down>3<Home><Enter>z";

@@ -40,6 +40,14 @@ impl SqlFilter {
         self.and(&format!("{column} <= ?"), last);
     }
 
+    /// Matches rows of these days by `day_column`, and by their column `store`. `None` allows any store.
+    pub fn of_stores(day_column: &str, days: RangeInclusive<impl Into<Value>>, stores: Option<&[String]>) -> SqlFilter {
+        let mut filter = SqlFilter::default();
+        filter.within(day_column, days);
+        filter.among("store", stores.map(|stores| stores.iter().map(String::as_str).collect()));
+        filter
+    }
+
     /// `None` allows any value.
     pub fn among(&mut self, column: &str, values: Option<Vec<&str>>) {
         let Some(values) = values else { return };

@@ -219,6 +219,18 @@ impl CustomerOrder {
         left
     }
 
+    /// Returns the deposit that this receipt has taken, while the order holds all of it in the ways that it was paid.
+    pub fn correctable_deposit(&self, receipt: Uuid) -> Option<&OrderEntry> {
+        let entry = self.entries.iter().find(|entry| entry.id == receipt && entry.kind == OrderEntryKind::Deposit)?;
+        let mut left = self.refundable();
+        let is_held = |paid: &Tender| {
+            let before = left.total();
+            left.deduct_refund(paid);
+            before - left.total() == paid.amount
+        };
+        (entry.amount <= self.deposit() && entry.tenders.iter().all(is_held)).then_some(entry)
+    }
+
     /// Returns the payments at tills that make up the next `used` of the deposit. Money from elsewhere is used first.
     pub fn payments_for(&self, used: Money) -> Vec<Tender> {
         let mut at_tills = self.refundable();

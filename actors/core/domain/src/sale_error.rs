@@ -66,6 +66,8 @@ pub enum SaleError {
     Printer(Reason),
     #[error("the shift is not counted: only one that is too old is closed so")]
     NotCounted,
+    #[error("the float that stays in the drawer is more than was counted")]
+    FloatOverCount,
     #[error("the shift is closed: open it first")]
     ShiftClosed,
     #[error("the shift is open already")]
@@ -248,10 +250,12 @@ pub enum SaleError {
     LoadNotReturned,
     #[error("this is not the gift card that the receipt has sold")]
     OtherGiftCard,
-    #[error("this money is on a card or an account already, so the sale must be paid in some way")]
+    #[error("this money is on a card or an account already, so the sale must be paid with money")]
     LoadUnpaid,
     #[error("this gift card has been used: {left} is left on it")]
     GiftCardUsed { left: Money },
+    #[error("the store cannot be reached to check that this gift card is unused: refund it later")]
+    GiftCardUnchecked,
     #[error("only {left} of this sale was paid this way and can be refunded this way")]
     PutBackTooMuch { left: Money },
     #[error("what was bought on credit is refunded to the account")]
@@ -380,7 +384,7 @@ pub enum SaleError {
     #[error("{0} is not bought back: return it by its receipt")]
     NotBoughtBack(String),
     #[error(
-        "only a sale of this shift without returns, spent points, gift cards or an order can be corrected: make a return"
+        "only a sale of this shift, without returns, paid with money or on account, can be corrected: make a return"
     )]
     NotCorrectable,
     #[error("the sale was already paid this way")]

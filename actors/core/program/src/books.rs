@@ -30,8 +30,9 @@ use serde_json::json;
 use web::http_error::HttpError;
 use web::texts::Language;
 
+use crate::feature::NodeContext;
 use crate::records::Author;
-use crate::recovery;
+use crate::recovery::{self, RedoOutcome};
 
 /// Closings have this area in the log of changes.
 pub const AREA: &str = "books";
@@ -78,9 +79,24 @@ pub struct PeriodContents {
     pub moved: Money,
 }
 
-/// Tells whether a restore has yet to redo a closing from before this time. What came late must come late again.
-pub async fn awaits_closing(db: &dyn Executor, at_ms: i64) -> Result<bool, DbErr> {
-    Ok(recovery::waiting(db, CLOSING_REDO).await?.first().is_some_and(|closing| closing.at_ms < at_ms))
+/// Has a restore `put` each undone document of this kind back, after the closings that came before it. What came late
+/// must come late again.
+pub fn redo_after_closings<S: DeserializeOwned + 'static>(
+    context: &NodeContext,
+    kind: &'static str,
+    put: impl AsyncFn(&S, &DatabaseTransaction) -> Result<(), DbErr> + 'static,
+) {
+    let database = context.database.clone();
+    context.restore_steps.redo_dated(kind, async move |state: S, at_ms| {
+        let closings = recovery::waiting(&database.reader, CLOSING_REDO).await?;
+        if closings.first().is_some_and(|closing| closing.at_ms < at_ms) {
+            return Ok(RedoOutcome::NotYet);
+        }
+        let transaction = database.begin().await?;
+        put(&state, &transaction).await?;
+        transaction.commit().await?;
+        Ok(RedoOutcome::Done)
+    });
 }
 
 impl PeriodClosing {
@@ -126,10 +142,7 @@ pub struct BookRange {
 impl BookRange {
     /// Matches rows by their columns `day` and `store`.
     pub fn filter(&self) -> SqlFilter {
-        let mut filter = SqlFilter::default();
-        filter.within("day", self.days.clone());
-        filter.among("store", self.stores.as_ref().map(|stores| stores.iter().map(String::as_str).collect()));
-        filter
+        SqlFilter::of_stores("day", self.days.clone(), self.stores.as_deref())
     }
 }
 
@@ -313,6 +326,12 @@ pub async fn post(db: &DatabaseTransaction, source: &str, moves: Vec<DatedMove>,
     };
     write_rows(db, source, differences.into_iter().map(row).collect()).await?;
     if has_posted { drop_empty_rows(db, source).await } else { Ok(()) }
+}
+
+/// Tells whether the document `source` was posted to a later day than its own, because that was closed.
+pub async fn came_late(db: &dyn Executor, source: &str) -> Result<bool, DbErr> {
+    let select = "SELECT source FROM book_move WHERE source = $1 AND own_day <> day LIMIT 1";
+    Ok(db::sql(select, [source.into()]).fetch_value::<String>(db).await?.is_some())
 }
 
 /// Its sums are added to those that are stored under its key.

@@ -5,7 +5,7 @@ use devices::printer::PrintLine;
 use domain::ids::{StoreId, TillId};
 use domain::money::Money;
 use domain::vat::VatRate;
-use messages::v1::document::{CashKind, CashMoved, ShiftClosed, ShiftTotals};
+use messages::v1::document::{CashKind, CashMoved, DrawerHandover, ShiftClosed, ShiftTotals};
 use messages::v1::settings::ReceiptText;
 use messages::v1::till::OpenCheck;
 
@@ -167,6 +167,19 @@ impl<'a> SlipBuilder<'a> {
         } else {
             self.sum("report-counted", closing.counted);
             self.difference(closing.counted - closing.totals.cash_expected);
+        }
+        let DrawerHandover { float_left, bag, reason } = &closing.handover;
+        if !reason.is_empty() {
+            self.sheet.text(reason, 2, Style::default());
+        }
+        if float_left.is_positive() {
+            self.sum("report-float-left", *float_left);
+        }
+        if float_left.is_positive() || !bag.is_empty() {
+            self.total("report-to-safe", closing.counted - *float_left);
+        }
+        if !bag.is_empty() {
+            self.row(self.l10n.tr("report-bag"), bag);
         }
         if let Some((on_slip, difference)) = closing.cards.zip(closing.card_difference()) {
             self.sum("report-card-slip", on_slip);

@@ -121,9 +121,7 @@ pub async fn vat_by_day(
     stores: Option<&[String]>,
     limit: Option<usize>,
 ) -> Result<Vec<VatTurnover>, DbErr> {
-    let mut filter = SqlFilter::default();
-    filter.within("business_day", days);
-    filter.among("store", stores.map(|stores| stores.iter().map(String::as_str).collect()));
+    let filter = SqlFilter::of_stores("business_day", days, stores);
 
     let select = format!(
         "SELECT store, business_day, rate, sales - returns AS gross, vat FROM sales_vat \
@@ -167,9 +165,7 @@ pub async fn net_sales_by_rate(
     days: RangeInclusive<NaiveDate>,
     stores: Option<&[String]>,
 ) -> Result<Vec<RateNetSales>, DbErr> {
-    let mut filter = SqlFilter::default();
-    filter.within("business_day", days);
-    filter.among("store", stores.map(|stores| stores.iter().map(String::as_str).collect()));
+    let filter = SqlFilter::of_stores("business_day", days, stores);
     let select = format!("SELECT business_day AS day, store, rate, net_sales FROM sales_vat WHERE {}", filter.sql);
     db::sql(select, filter.values).fetch_rows(db).await
 }
@@ -190,9 +186,7 @@ pub async fn late_turnover(
     days: RangeInclusive<NaiveDate>,
     stores: Option<&[String]>,
 ) -> Result<Vec<LateTurnover>, DbErr> {
-    let mut filter = SqlFilter::default();
-    filter.within("day", days);
-    filter.among("store", stores.map(|stores| stores.iter().map(String::as_str).collect()));
+    let filter = SqlFilter::of_stores("day", days, stores);
     let sums = ["gross", "vat", "net_sales"].map(|name| format!("CAST(SUM({name}) AS BIGINT) AS {name}")).join(", ");
     let select =
         format!("SELECT day, store, rate, {sums} FROM late_receipt WHERE {} GROUP BY day, store, rate", filter.sql);

@@ -30,6 +30,8 @@ pub enum ScreenTap {
     },
     /// It puts an amount into the input line, for the next tender.
     Amount(String),
+    /// It gives one of the usual reasons for a drawer's difference.
+    Reason(String),
     /// It picks a row of a list or a menu, counted from 0.
     Row(usize),
     Field(usize),

@@ -91,7 +91,7 @@ fn sell_and_return(till: &mut Till, seed: &mut Seed) {
 }
 
 fn sell_with_accounts(till: &mut Till, seed: &mut Seed) {
-    let load = AccountLoad { wallet: Wallet::Gift, number: GIFT_CARD.to_owned(), points: None, valid_until: None };
+    let load = AccountLoad::new(Wallet::Gift, GIFT_CARD.to_owned());
     let mut card = NewLine { code: ItemCode("GIFT".to_owned()), name: "Gift card".to_owned(), ..line(6, 1000) };
     card.traits = LineTraits { load: Some(load), no_discount: true, ..LineTraits::default() };
     till.sell(vec![card, seed.line(0)]).pay(TenderKind::Qr);

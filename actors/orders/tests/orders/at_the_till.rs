@@ -131,17 +131,20 @@ fn a_cancelled_order_pays_a_fee_and_the_rest_goes_back_the_way_it_came() {
 }
 
 #[test]
-fn a_deposit_cannot_be_taken_back_as_a_return_or_a_corrected_tender() {
+fn a_deposit_has_its_tender_corrected_once_and_cannot_be_taken_back_as_a_return() {
     check(
         r#"
 {"do":"sell","code":"COFFEE"}
 {"do":"place_order","id":"o","customer":{"name":"Ann"},"deposit":"100.00"}
 {"do":"pay","id":"paid","tender":"cash","amount":"100.00"}
-{"do":"correct_tender","tender":"card","approver":"9","expect":{"ok":false}}
+{"do":"correct_tender","tender":"card","approver":"9","expect":{"receipt.tenders.0.tender":"card","returned.total":"100.00"}}
+{"do":"find_order","text":"@o","expect":{"order.deposit":"100.00"}}
+{"do":"correct_tender","sequence":2,"tender":"card","approver":"9","expect":{"error.code":"not_correctable"}}
 {"do":"return","of":"@paid","lines":[],"tender":"cash","approver":"9","expect":{"error.code":"money_not_returned"}}
 {"do":"collect","order":"@o"}
 {"do":"pay","id":"sold","tender":"cash","amount":"249.00"}
-{"do":"return","of":"@sold","lines":[],"tender":"cash","approver":"9","expect":{"receipt.total":"349.00"}}
+{"do":"correct_tender","sequence":4,"tender":"cash","approver":"9","expect":{"error.code":"not_correctable"}}
+{"do":"return","of":"@sold","lines":[],"tender":"card","approver":"9","expect":{"receipt.tenders.0.amount":"100.00"}}
 {"do":"find_order","text":"@o","expect":{"order.status":"collected","order.deposit":"0.00"}}
 {"do":"close_shift","counted":"5000.00","expect":{"over_short":"0.00"}}
 "#,

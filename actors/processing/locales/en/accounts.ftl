@@ -415,6 +415,7 @@ debt-pay = Debt paid by transfer
 debt-pay-button = Enter the payment
 debt-pay-note = Enter here what has reached your bank. A till takes cash and cards.
 debt-paid-on = Reached the bank on
+debt-paid-on-help = If that day is closed, the books take the payment on the first open day.
 refused-paid-on = Enter a day within the last year.
 field-credit-643 = Balance of the credit account
 field-credit-643-limit = Credit limit

@@ -207,7 +207,7 @@ pub(super) fn wallet_forms(l10n: &Localizer, view: &CustomerView, path: &str) ->
                     .hidden("wallet", wallet_key(debt.wallet, debt.asset))
                     .fields(vec![
                         sum().with(decimal(-debt.balance)),
-                        field("paid_on", "debt-paid-on", FieldKind::Day).optional(),
+                        field("paid_on", "debt-paid-on", FieldKind::Day).optional().help(l10n.tr("debt-paid-on-help")),
                     ]),
             );
         }

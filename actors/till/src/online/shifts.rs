@@ -4,7 +4,6 @@
 
 use chrono::TimeDelta;
 use domain::ids::OperatorNumber;
-use domain::money::Money;
 use domain::sale_error::SaleError;
 use domain::shift::{SHIFT_MAX, Shift};
 use messages::v1::till::{TillError, TillReply};
@@ -67,7 +66,9 @@ impl Till {
         let returns_only = !licensing.may_sell_unattended(till_state).await;
         close_stray_shift(till_state, devices, &operator).await?;
         let business_day = Some(till_state.today());
-        let operation = FiscalOperation::OpenShift { operator, float: Money::ZERO, business_day, returns_only };
+        // What a cashier has left in the drawer stays there.
+        let float = till_state.status().float_left.unwrap_or_default();
+        let operation = FiscalOperation::OpenShift { operator, float, business_day, returns_only };
         Box::pin(begin_operation(till_state, devices, operation)).await.map(drop)
     }
 
@@ -78,10 +79,11 @@ impl Till {
         let operation = FiscalOperation::CloseShift {
             counted,
             pieces: Vec::new(),
-            not_counted: !counted.is_zero(),
+            not_counted: counted != shift.float,
             approver: None,
             open_checks: Vec::new(),
             cards: None,
+            handover: self.till_state.status().usual_handover(counted),
         };
         check_journal(&mut self.till_state).await?;
         Box::pin(begin_operation(&mut self.till_state, &mut self.devices, operation)).await.map(drop)

@@ -1,16 +1,18 @@
-//! Takes the deposit of an order, and refunds it the way it was paid.
+//! Takes the deposit of an order, refunds it the way it was paid, and corrects its tender.
 
-use domain::customer_order::CustomerOrder;
+use domain::customer_order::{CustomerOrder, OrderEntry};
 use domain::money::Money;
 use domain::receipt::order::{OrderStep, OrderTask};
 use domain::receipt::{ReceiptInput, ReceiptKind, Tender};
 use domain::rights::TillRight;
 use domain::sale_error::SaleError;
+use domain::tender::TenderKind;
 use domain::vat::VatRate;
+use messages::v1::receipt::Receipt;
 use messages::v1::till::{TillError, TillReply};
 
-use super::own_order;
-use crate::returns::refunds::permit_other_way;
+use super::{hold_order, own_order};
+use crate::returns::refunds::{cash_of, permit_other_way};
 use crate::sale::draft::ReceiptDraft;
 use crate::sale::goods::money_line;
 use crate::shift::staff::noted_grants;
@@ -22,7 +24,8 @@ use receipt_text::MoneyLine;
 impl Till {
     pub(super) async fn open_deposit(&mut self, order: CustomerOrder, amount: Money) -> Result<TillReply, TillError> {
         order.check_deposit(amount, self.till_state.now().date_naive()).map_err(refused)?;
-        let draft = draft(&self.till_state, OrderTask { step: OrderStep::Deposit, order }, amount)?;
+        let draft =
+            draft(&self.till_state, OrderTask { step: OrderStep::Deposit, order }, amount, DepositPurpose::Payment)?;
         self.till_state.commit(TillChanges::of(draft.records)).await?;
         Ok(self.dialogue.added(&self.till_state, Some(1)))
     }
@@ -34,7 +37,8 @@ impl Till {
         let amount = amount.unwrap_or_else(|| order.deposit());
         order.check_refund(amount).map_err(refused)?;
 
-        let mut draft = draft(till_state, OrderTask { step: OrderStep::Refund, order }, amount)?;
+        let mut draft =
+            draft(till_state, OrderTask { step: OrderStep::Refund, order }, amount, DepositPurpose::Payment)?;
         let permitted = till_state.permit_payout(TillRight::ReturnByReceipt, amount).await?;
         for event in noted_grants(&permitted) {
             draft.note(event);
@@ -73,12 +77,78 @@ impl Till {
         }
         self.finish_if_paid().await
     }
+
+    /// Refunds the deposit as it was keyed. `linked` has the receipt that takes it again.
+    pub(crate) async fn refund_for_correction(
+        &mut self,
+        deposit: DepositCorrection,
+        linked: TillChanges,
+    ) -> Result<TillReply, TillError> {
+        let DepositCorrection { order, entry } = deposit;
+        let till_state = &mut self.till_state;
+        let task = OrderTask { step: OrderStep::Refund, order };
+        let mut draft = draft(till_state, task, entry.amount, DepositPurpose::Correction)?;
+        till_state.shift()?.decide_drawer(cash_of(&entry.tenders)).map_err(refused)?;
+        let permitted = till_state.permit_payout(TillRight::ReturnByReceipt, entry.amount).await?;
+        for event in noted_grants(&permitted) {
+            draft.note(event);
+        }
+        till_state.commit(permitted.and(TillChanges::of(draft.records)).and(linked)).await?;
+        hold_order(till_state).await?;
+
+        // Cash is rounded, so it comes last.
+        let mut payments = entry.tenders;
+        payments.sort_by_key(|paid| paid.kind == TenderKind::Cash);
+        let mut reply = TillReply::default();
+        for paid in payments {
+            reply = self.refund_deposit(Tender { way: paid.way, ..Tender::new(paid.kind, paid.amount) }).await?;
+        }
+        Ok(reply)
+    }
 }
 
-fn draft(till_state: &TillState, task: OrderTask, amount: Money) -> Result<ReceiptDraft, TillError> {
+/// A deposit whose tender was keyed wrongly.
+pub(crate) struct DepositCorrection {
+    order: CustomerOrder,
+    entry: OrderEntry,
+}
+
+impl DepositCorrection {
+    pub(crate) fn taken_again(&self, till_state: &TillState) -> Result<ReceiptDraft, TillError> {
+        let mut order = self.order.clone();
+        order.entries.retain(|entry| entry.id != self.entry.id);
+        let task = OrderTask { step: OrderStep::Deposit, order };
+        draft(till_state, task, self.entry.amount, DepositPurpose::Correction)
+    }
+}
+
+/// Returns `None` if `sale` has taken no deposit. One that was refunded or used since cannot be corrected.
+pub(crate) async fn deposit_correction(
+    till_state: &TillState,
+    sale: &Receipt,
+) -> Result<Option<DepositCorrection>, TillError> {
+    let Some(paid) = sale.order.as_deref().filter(|_| sale.moves_deposit()) else { return Ok(None) };
+    let order = own_order(till_state, paid.number.clone()).await?;
+    let entry = order.correctable_deposit(sale.uid.0).cloned().ok_or_else(|| refused(SaleError::NotCorrectable))?;
+    Ok(Some(DepositCorrection { order, entry }))
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum DepositPurpose {
+    Payment,
+    Correction,
+}
+
+fn draft(
+    till_state: &TillState,
+    task: OrderTask,
+    amount: Money,
+    purpose: DepositPurpose,
+) -> Result<ReceiptDraft, TillError> {
     let kind = if task.step == OrderStep::Refund { ReceiptKind::Return } else { ReceiptKind::Sale };
     let mut opening = till_state.opening(kind, till_state.signed_on()?.number.clone(), None)?;
     opening.of_fiscal = None;
+    opening.is_retendered = purpose == DepositPurpose::Correction;
 
     let mut line = money_line(till_state, MoneyLine::Deposit(&task.order.number), amount);
     line.traits.is_advance = true;

@@ -66,8 +66,7 @@ impl Till {
         }
 
         let mut line = money_line(till_state, MoneyLine::Debt, amount);
-        line.traits.load =
-            Some(AccountLoad { wallet: Wallet::Credit, number: number.clone(), points: None, valid_until: None });
+        line.traits.load = Some(AccountLoad::new(Wallet::Credit, number.clone()));
         let operator = till_state.signed_on()?.number.clone();
         let mut draft = ReceiptDraft::open(till_state.opening(ReceiptKind::Sale, operator, None)?);
         draft.decide(&ReceiptInput::Customer { number }).map_err(refused)?;

@@ -47,7 +47,7 @@ pub(crate) async fn keep_change(
 
     let store = till_state.catalogue.directory().profile(&till_state.settings.store);
     let name = receipt_text::change_in_points(till_state.section::<ReceiptText>().language_at(Some(&store))).to_owned();
-    let load = Some(AccountLoad { wallet: Wallet::Points, number, points, valid_until: None });
+    let load = Some(AccountLoad { points, ..AccountLoad::new(Wallet::Points, number) });
     let traits = LineTraits { no_discount: true, load, ..LineTraits::default() };
     let line = NewLine::entered(ItemCode(CODE.to_owned()), name, money, Quantity::ONE, VatRate::None);
     let line = Box::new(NewLine { traits, ..line });

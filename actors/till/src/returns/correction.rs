@@ -17,6 +17,7 @@ use messages::v1::receipt::{FoundReceipt, Receipt as Sale};
 use messages::v1::settings::Loyalty;
 use messages::v1::till::{TillCommand, TillError, TillReply};
 
+use crate::orders::deposit_correction;
 use crate::payment::unsettled;
 use crate::returns::{AS_PAID, ReturnPurpose, as_repeated_load, finding};
 use crate::sale::deferred::LinkedReceipt;
@@ -38,19 +39,21 @@ impl TillState {
 }
 
 impl Till {
-    /// The new sale of a correction must not lose a line whose money stays on a card. Only a fiscal device that cannot
-    /// register it leaves no other way.
+    /// The new sale of a correction must not lose a line whose money stays on a card or with an order, nor pay for it
+    /// from an account: either would be a refund that nobody has approved. Only a fiscal device that cannot register it
+    /// leaves no other way.
     pub(crate) fn require_loads_paid(&self, command: &TillCommand) -> Result<(), TillError> {
-        use TillCommand::{Cancel, ChangePrice, ChangeQuantity, Park, VoidLine};
-        let is_changed = |number: u32| match command {
+        use TillCommand::{Cancel, ChangePrice, ChangeQuantity, Park, Pay, VoidLine};
+        let is_unpaid = |number: u32| match command {
             Cancel | Park { .. } => true,
+            Pay { tender, .. } => !tender.is_money(),
             VoidLine { line, .. } | ChangeQuantity { line, .. } | ChangePrice { line, .. } => *line == number,
             _ => false,
         };
         let loses_load = |sale: &OpenReceipt| {
             let is_resale = sale.opening().is_retendered && sale.opening().kind == ReceiptKind::Sale;
-            let mut loads = sale.live_lines().filter(|line| line.traits.load.is_some());
-            is_resale && !sale.is_unfinished() && loads.any(|line| is_changed(line.number))
+            let mut loads = sale.live_lines().filter(|line| line.traits.is_money());
+            is_resale && !sale.is_unfinished() && loads.any(|line| is_unpaid(line.number))
         };
         if self.till_state.receipt().is_some_and(loses_load) && !self.devices.is_shift_expired(&self.till_state) {
             return Err(refused(SaleError::LoadUnpaid));
@@ -64,10 +67,9 @@ impl Till {
         tender: TenderKind,
         way: Option<&str>,
     ) -> Result<TillReply, TillError> {
-        self.drop_unused_sale().await?;
         let till_state = &self.till_state;
         till_state.require_no_receipt()?;
-        if !tender.is_money() || (tender.needs_terminal() && !self.devices.has_terminal(tender)) {
+        if !is_correctable_tender(tender) || (tender.needs_terminal() && !self.devices.has_terminal(tender)) {
             return Err(refused(SaleError::TenderNotTaken(tender)));
         }
         let way = self.way_of(tender, way)?;
@@ -79,19 +81,29 @@ impl Till {
         if sale.tenders.iter().all(|paid| paid.tender == tender && paid.way_id() == way_id) {
             return Err(refused(SaleError::SameTender));
         }
+        if tender == TenderKind::Credit && !sale.may_go_on_account() {
+            return Err(refused(SaleError::TenderNotTaken(tender)));
+        }
 
         let name_of = |kind: TenderKind, way: Option<&NamedWay>| way.map_or(kind.name(), |way| &way.name).to_owned();
         let old_tenders = Vec::from_iter(sale.tenders.iter().map(|paid| name_of(paid.tender, paid.way.as_deref())));
         let reason = format!("{} → {}", old_tenders.join(" + "), name_of(tender, way.as_deref()));
         let note = till_state.audit(AuditKind::TenderCorrected, sale.sequence.to_string(), reason);
         let note = note.map(|note| AuditNoted { receipt: Some(sale.uid), amount: Some(sale.total), ..note });
-        let new_sale = sold_again(till_state, &found)?;
+        let deposit = Box::pin(deposit_correction(till_state, sale)).await?;
+        let new_sale = match &deposit {
+            Some(deposit) => deposit.taken_again(till_state)?,
+            None => sold_again(till_state, &found)?,
+        };
         let status = till_state.status();
         let buyer = status.buyers_by_sequence.get(&sale.sequence).filter(|_| status.buyer.is_empty());
         let buyer = buyer.cloned().map(JournalRecord::BuyerNamed);
         let linked = LinkedReceipt { way: way.map(|way| way.id), ..LinkedReceipt::of(&new_sale, tender) };
         let records = buyer.into_iter().chain([linked.record()?]);
         let linked = TillChanges::of(records.collect()).noting(note);
+        if let Some(deposit) = deposit {
+            return Box::pin(self.refund_for_correction(deposit, linked)).await;
+        }
         // The new sale takes a dish's ingredients again, so unlike a refund this return must bring them back.
         for dish in found.receipt.lines.iter_mut().filter_map(|line| line.facts.dish.as_mut()) {
             dish.is_prepared = false;
@@ -113,16 +125,24 @@ async fn find_correctable(till_state: &TillState, sequence: Option<u64>) -> Resu
 fn is_correctable(sale: &Sale, open_shift: u32) -> bool {
     sale.kind == ReceiptKind::Sale
         && sale.shift == open_shift
-        && sale.tenders.iter().all(|paid| paid.tender.is_money())
-        && !sale.moves_deposit()
+        && sale.tenders.iter().all(|paid| is_correctable_tender(paid.tender))
         // The return would free the seats of tickets.
         && sale.lines.iter().all(|line| line.voided || line.ticket.is_none())
-        && sale.accounts.iter().all(stays_or_is_earned)
+        && sale.accounts.iter().all(can_be_repeated)
+}
+
+fn is_correctable_tender(tender: TenderKind) -> bool {
+    tender.is_money() || tender == TenderKind::Credit
 }
 
 /// What was loaded stays on its card. Change that was taken in points belongs to the cash.
-fn stays_or_is_earned(movement: &AccountOperation) -> bool {
-    movement.kind == MovementKind::Earn || (movement.kind == MovementKind::Load && movement.wallet != Wallet::Points)
+fn can_be_repeated(movement: &AccountOperation) -> bool {
+    match movement.kind {
+        MovementKind::Earn => true,
+        MovementKind::Load => movement.wallet != Wallet::Points,
+        MovementKind::Spend => movement.wallet == Wallet::Credit,
+        MovementKind::PutBack | MovementKind::TakeBack => false,
+    }
 }
 
 /// Drafts a sale of the same goods at the same sums, less the rounding of cash.

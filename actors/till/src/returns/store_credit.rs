@@ -28,7 +28,6 @@ impl Till {
         let is_begun = |open: &OpenReceipt| open.live_lines().any(|line| line.code.0 == code);
         if !self.till_state.receipt().is_some_and(is_begun) {
             self.till_state.may_sell()?;
-            self.drop_unused_sale().await?;
             self.till_state.require_no_receipt()?;
             let found = sale(&self.till_state, of).await?;
             let mut returned = self.draft_return(&found, lines, ReturnPurpose::Exchange).await?;

@@ -243,7 +243,7 @@ pub(crate) fn account_load_line(
     line.vat_rate = VatRate::None;
     line.taxes.clear();
     line.traits.no_discount = true;
-    line.traits.load = Some(AccountLoad { wallet, number, points: None, valid_until: None });
+    line.traits.load = Some(AccountLoad::new(wallet, number));
     Ok(line)
 }
 

@@ -170,9 +170,14 @@ pub(crate) async fn close_shift(
     if not_counted && !is_overdue {
         return Err(refused(SaleError::NotCounted));
     }
-    let CountedCash { amount: counted, pieces, cards } = counted.unwrap_or_else(|| CountedCash::from(expected));
+    let uncounted = || CountedCash { handover: till_state.status().usual_handover(expected), ..expected.into() };
+    let CountedCash { amount: counted, pieces, cards, handover } = counted.unwrap_or_else(uncounted);
     check_counted(counted)?;
     check_counted(cards.unwrap_or_default().abs())?;
+    check_counted(handover.float_left)?;
+    if handover.float_left > counted {
+        return Err(refused(SaleError::FloatOverCount));
+    }
     let carries_sale = is_expired && unsettled::can_carry_over(till_state);
     if till_state.receipt().is_some() && !carries_sale {
         return Err(refused(SaleError::ReceiptOpen));
@@ -205,7 +210,8 @@ pub(crate) async fn close_shift(
     if carries_sale {
         unsettled::set_aside(till_state, String::new(), None).await?;
     }
-    let operation = FiscalOperation::CloseShift { counted, pieces, not_counted, approver, open_checks, cards };
+    let operation =
+        FiscalOperation::CloseShift { counted, pieces, not_counted, approver, open_checks, cards, handover };
     begin_operation(till_state, devices, operation).await
 }
 
@@ -240,6 +246,7 @@ pub(crate) async fn close_remotely(
         approver: None,
         open_checks,
         cards: None,
+        handover: till_state.status().usual_handover(counted),
     };
     begin_operation(till_state, devices, operation).await
 }
@@ -456,7 +463,7 @@ fn operation_document(
             let operator = signed_on.unwrap_or(&shift.operator).clone();
             Document::CashMoved(CashMoved { store, till, shift: shift.number, at, operator, amount, reason, kind })
         }
-        FiscalOperation::CloseShift { counted, pieces, not_counted, approver, cards, .. } => {
+        FiscalOperation::CloseShift { counted, pieces, not_counted, approver, cards, handover, .. } => {
             let shift = till_state.shift()?;
             let operator = signed_on.unwrap_or(&shift.operator).clone();
             let over_short = shift.over_short(counted);
@@ -474,6 +481,7 @@ fn operation_document(
                 approver,
                 devices: begun.devices,
                 cards,
+                handover,
             }))
         }
     };

@@ -10,13 +10,17 @@ use messages::v1::receipt as v1;
 
 /// Returns the lines of a sale, with the quantity already returned of each.
 pub(crate) fn sold(found: &v1::FoundReceipt) -> Vec<SoldLine> {
-    let returnable = found.receipt.lines.iter().filter(|line| !line.voided && !line.load);
-    returnable.map(|line| sold_line(found, line)).collect()
+    sold_lines(found, |line| !line.load)
 }
 
 /// Adds to [`sold`] the lines that have put money on a card or an account.
 pub(crate) fn sold_with_loads(found: &v1::FoundReceipt) -> Vec<SoldLine> {
-    found.receipt.lines.iter().filter(|line| !line.voided).map(|line| sold_line(found, line)).collect()
+    sold_lines(found, |_| true)
+}
+
+fn sold_lines(found: &v1::FoundReceipt, is_meant: fn(&v1::ReceiptLine) -> bool) -> Vec<SoldLine> {
+    let lines = found.receipt.lines.iter().filter(|line| !line.voided && is_meant(line));
+    lines.map(|line| sold_line(found, line)).collect()
 }
 
 fn sold_line(found: &v1::FoundReceipt, line: &v1::ReceiptLine) -> SoldLine {

@@ -8,7 +8,7 @@ use domain::receipt::fiscal::{Buyer, CorrectionBasis};
 use domain::receipt::{FiscalBaseline, FiscalProof, ReceiptEvent, ReceiptKind};
 use domain::rights::RightGrant;
 use domain::word::word_of;
-use messages::v1::document::{CashKind, DenominationCount, DeviceTotals};
+use messages::v1::document::{CashKind, DenominationCount, DeviceTotals, DrawerHandover};
 use messages::v1::till::OpenCheck;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -210,6 +210,8 @@ pub enum FiscalOperation {
         open_checks: Vec<OpenCheck>,
         #[serde(default, skip_serializing_if = "Option::is_none")]
         cards: Option<Money>,
+        #[serde(default, skip_serializing_if = "DrawerHandover::is_empty")]
+        handover: DrawerHandover,
     },
 }
 

@@ -24,7 +24,7 @@ fn a_blind_count_and_a_difference_above_the_limit() {
             DenominationCount { worth: money("1.00"), count: 18 },
         ];
         let close = TillCommand::CloseShift {
-            counted: Some(CountedCash { amount: money("418.00"), pieces: pieces.clone(), cards: None }),
+            counted: Some(CountedCash { amount: money("418.00"), pieces: pieces.clone(), ..CountedCash::default() }),
         };
         assert_eq!(counter.lacks(close).await, "close_with_difference");
         let closed = counter.give(approve("5", "5555")).await;

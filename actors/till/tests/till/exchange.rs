@@ -250,7 +250,12 @@ fn a_correction_cannot_be_given_up_while_its_gift_card_holds_the_money() {
 
         let park = TillCommand::Park { name: String::new() };
         let void = TillCommand::VoidLine { line: 1, quantity: None };
-        for command in [TillCommand::Cancel, park, void] {
+        let same_card = TillCommand::Pay {
+            tender: TenderKind::Gift,
+            amount: money("1000.00"),
+            number: Some("9900000000000002".to_owned()),
+        };
+        for command in [TillCommand::Cancel, park, void, same_card, pay(TenderKind::Credit, "1000.00")] {
             assert_eq!(counter.refused(command).await, "load_unpaid");
         }
         counter.sell("1", "BAG").await;

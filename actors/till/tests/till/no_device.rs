@@ -169,7 +169,7 @@ fn a_day_goes_to_the_receipt_printer() {
         let totals = ["Sales: 1 23.80", "Returns: 1 -11.90", "Takings £11.90", "VAT 19% on 10.00 1.90"];
         assert_eq!(counter.give(TillCommand::ReportX).await.printout, Some(Printout::Printed));
         assert_has(&slip(&shop).await, &[&totals[..], &["X REPORT", "Expected in the drawer £56.90"]].concat());
-        let counted = Some(CountedCash { amount: money("56.00"), pieces: Vec::new(), cards: Some(money("2.00")) });
+        let counted = Some(CountedCash { cards: Some(money("2.00")), ..money("56.00").into() });
         let close = TillCommand::CloseShift { counted };
         assert_eq!(counter.give(close).await.printout, Some(Printout::Printed));
         let counts = ["Z REPORT", "Counted 56.00", "Short £0.90", "Card slip total 2.00", "Over £2.00"];

@@ -330,6 +330,12 @@ pub enum ScriptAction {
     CloseShift {
         counted: Option<ScriptCount>,
         cards: Option<Money>,
+        #[serde(default)]
+        float_left: Money,
+        #[serde(default)]
+        bag: String,
+        #[serde(default)]
+        reason: String,
     },
     Link {
         between: [ScriptNode; 2],

@@ -5,6 +5,7 @@ use domain::receipt::ReceiptKind;
 use domain::receipt::fiscal::{Buyer, CorrectionBasis};
 use domain::vat::VatRate;
 use messages::v1::document::CashKind;
+use messages::v1::document::DrawerHandover;
 use messages::v1::orders::CustomerOrderCommand;
 use messages::v1::receipt::ReceiptTender;
 use messages::v1::till::{
@@ -93,9 +94,12 @@ impl Runner {
             },
             ScriptAction::XReport {} => TillCommand::ReportX,
             ScriptAction::Count { counted } => TillCommand::Count { counted: counted_cash(counted)? },
-            ScriptAction::CloseShift { counted, cards } => {
+            ScriptAction::CloseShift { counted, cards, float_left, bag, reason } => {
+                let handover = DrawerHandover { float_left: *float_left, bag: bag.clone(), reason: reason.clone() };
                 let counted = counted.as_ref().map(counted_cash).transpose()?;
-                TillCommand::CloseShift { counted: counted.map(|counted| CountedCash { cards: *cards, ..counted }) }
+                TillCommand::CloseShift {
+                    counted: counted.map(|counted| CountedCash { cards: *cards, handover, ..counted }),
+                }
             }
             ScriptAction::SignOn { operator, pin } => {
                 TillCommand::SignOn { operator: operator.clone(), pin: pin.clone() }

@@ -57,7 +57,7 @@ impl ScriptCount {
         for (worth, count) in counts {
             pieces.push(DenominationCount { worth: worth.parse().map_err(BadDenomination)?, count: *count });
         }
-        Ok(till::CountedCash { amount: pieces.iter().map(total_worth).sum(), pieces, cards: None })
+        Ok(till::CountedCash { amount: pieces.iter().map(total_worth).sum(), pieces, ..till::CountedCash::default() })
     }
 }
 

@@ -66,6 +66,8 @@ pub(super) struct PayoutChoice {
     #[serde(rename = "do")]
     action: String,
     id: String,
+    /// It is the id of the payout that has just been entered.
+    made: String,
 }
 
 fn offered_accounts(page: &BooksPage) -> Vec<AccountKey> {
@@ -175,7 +177,10 @@ pub(super) async fn file_of(request: &HttpRequest, payload: Payload) -> Result<V
 }
 
 pub(super) async fn page(page: Page<ViewSales, BooksState>, chosen: Query<Lenient<PayoutChoice>>) -> HttpResult {
-    render(&page.erase_right(), &chosen.id, Flash::default()).await
+    let page = &page.erase_right();
+    let is_late = program::books::came_late(&page.database.reader, &payouts::source_of(&chosen.made)).await;
+    let notice = is_late.map_err(HttpError::internal)?.then(|| page.tr("cash-saved-late"));
+    render(page, &chosen.id, Flash::done(notice)).await
 }
 
 pub(super) async fn submit(
@@ -184,12 +189,12 @@ pub(super) async fn submit(
 ) -> HttpResult {
     let page = &page.erase_right();
     let outcome = match (form.action.as_str(), read_struct(&page.l10n, &fields(page), &form.pairs)) {
-        ("remove", _) => remove(page, &form.id).await,
-        (_, Ok(new)) => add(page, new).await.map(drop),
+        ("remove", _) => remove(page, &form.id).await.map(|()| PATH.to_owned()),
+        (_, Ok(new)) => add(page, new).await.map(|made| with_query(PATH, [("made", made.id.as_str())])),
         (_, Err(refusal)) => Err(refusal),
     };
     match outcome {
-        Ok(()) => Ok(redirect(PATH)),
+        Ok(next) => Ok(redirect(&next)),
         Err(refusal) => render(page, "", Flash::refused(refusal, form.pairs)).await,
     }
 }

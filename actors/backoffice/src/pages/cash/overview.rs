@@ -118,6 +118,7 @@ pub(super) async fn render(page: &CashPage, choice: &EntryChoice, mut form: Form
         names: CashierNames::read(page, book.drawers.iter().map(|drawer| drawer.operator.as_str()).collect()).await?,
         limit: inbox::difference_max(page).await?,
         in_transit: in_transit.map_err(HttpError::internal)?,
+        floats_waiting: drawers::floats_waiting(reader, store).await.map_err(HttpError::internal)?,
         book,
     };
 
@@ -173,6 +174,7 @@ struct CashView<'a> {
     store: &'a str,
     clock: Clock,
     book: SafeBook,
+    floats_waiting: Money,
     in_transit: Vec<CashEntry>,
     names: CashierNames,
     limit: Money,
@@ -229,7 +231,7 @@ impl CashView<'_> {
     fn figures(&self) -> Vec<KeyFigure> {
         let CashView { page, book, .. } = self;
         let open = Vec::from_iter(book.drawers.iter().filter(|drawer| drawer.closing.is_none()));
-        let in_drawers: Money = open.iter().map(|drawer| drawer.expected()).sum();
+        let in_drawers = self.floats_waiting + open.iter().map(|drawer| drawer.expected()).sum();
         let counted = book.since_count().first().map_or_else(
             || page.tr("cash-never-counted"),
             |count| page.l10n.tr_with("cash-counted", [("when", self.time(count.at_ms).into())]),
@@ -290,8 +292,19 @@ impl CashView<'_> {
                 .map(|text| page.l10n.tr_with("cash-cards-differ", [("difference", text.into())]))
                 .unwrap_or_default(),
             href: may_explain.then(|| dialog_address(self.store, CashEntryKind::Explanation, &drawer.key())),
-            explanation: explanation.map(|entry| entry.note.clone()).unwrap_or_default(),
+            explanation: explanation.map_or_else(|| self.handover_note(drawer), |entry| entry.note.clone()),
         }
+    }
+
+    /// Says what the cashier has said at the closing, and whether the float that was left for the shift was there.
+    fn handover_note(&self, drawer: &Drawer) -> String {
+        let handover = drawer.closing.as_ref().map(|closing| closing.handover.clone()).unwrap_or_default();
+        let sentence = |key, amount: Money| match amount.is_positive() {
+            true => self.page.l10n.tr_with(key, [("amount", self.page.amount(amount).into())]),
+            false => String::new(),
+        };
+        let lacking = sentence("cash-float-lacking", -drawer.float_from_safe());
+        dotted(&[&lacking, &handover.reason, &sentence("cash-float-left", handover.float_left)])
     }
 
     fn safe(&self) -> AmountsCard {

@@ -5,8 +5,9 @@ use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::reason::ReasonKind;
 use domain::receipt::ReceiptKind;
+use domain::tender::TenderKind;
 use domain::text::masked;
-use messages::v1::document::ShiftTotals;
+use messages::v1::document::{DrawerHandover, ShiftTotals};
 use messages::v1::orders::MUST_BE_SCANNED;
 use messages::v1::receipt::Receipt;
 use messages::v1::stock::ItemStock;
@@ -19,7 +20,7 @@ use crate::model::figures::tender_key;
 use crate::model::frame::calculation;
 use crate::model::taxes::{self, TaxCaption};
 use crate::promotion_texts::LineExplanation;
-use crate::screen::{CountDialog, InfoDialog};
+use crate::screen::{CountDialog, InfoDialog, ShiftClosing};
 use crate::texts::ScreenTexts;
 
 /// A question cannot be scrolled, so it names only this many unpaid orders.
@@ -120,7 +121,24 @@ pub(super) fn count_rows(counted: Money, over_short: Option<Money>, texts: &Scre
     }
 }
 
-pub(super) fn card_rows(declared: Money, expected: Option<Money>, texts: &ScreenTexts) -> Vec<DialogRow> {
+pub(super) fn closing_rows(closing: &ShiftClosing, texts: &ScreenTexts) -> Vec<DialogRow> {
+    let ShiftClosing { counted, totals, over_short, .. } = closing;
+    let DrawerHandover { float_left, bag, reason } = &counted.handover;
+    let cards_expected = totals.as_ref().map(|totals| totals.charged_by(TenderKind::Card));
+    let typed = |key, text: &String| DialogRow::Sum { left: texts.tr(key), right: text.clone() };
+
+    let mut rows = open_checks_summary(&closing.open_checks, texts);
+    rows.extend(count_rows(counted.amount, *over_short, texts));
+    rows.extend((!reason.is_empty()).then(|| typed("field-reason", reason)));
+    rows.extend(float_left.is_positive().then(|| sum(texts, "closing-float", *float_left)));
+    rows.push(sum(texts, "closing-to-safe", closing.to_safe()));
+    rows.extend((!bag.is_empty()).then(|| typed("closing-bag", bag)));
+    rows.extend(counted.cards.into_iter().flat_map(|cards| card_rows(cards, cards_expected, texts)));
+    rows.extend(super::causes::rows(&closing.causes, texts));
+    rows
+}
+
+fn card_rows(declared: Money, expected: Option<Money>, texts: &ScreenTexts) -> Vec<DialogRow> {
     let mut rows = vec![sum(texts, "field-cards", declared)];
     if let Some(expected) = expected.filter(|expected| *expected != declared) {
         let key = if declared < expected { "cards-short" } else { "cards-over" };

@@ -1,14 +1,13 @@
 //! Shows the result of a command that has succeeded: the next page, a notice or a report.
 
 use domain::receipt::ReceiptKind;
-use domain::tender::TenderKind;
 use messages::v1::till::{CountedCash, TerminalNotice, TillCommand, TillReply};
 use messages::v1::view::TillView;
 use tui::tap::ReceiptDelivery;
 
 use crate::screen::{
     CashierOverlay, Confirmation, FormDialog, FormKind, InfoDialog, ListChoices, ListDialog, ListPurpose, Notice,
-    ReturnDialog, Screen, ScreenPage,
+    ReturnDialog, Screen, ScreenPage, ShiftClosing,
 };
 
 impl Screen {
@@ -115,7 +114,7 @@ impl Screen {
                 self.overlay.finish_form(Notice::Amount(text, *amount));
             }
             TillCommand::OpenDrawer { .. } => self.overlay.finish_form(Notice::Plain("done-drawer")),
-            TillCommand::Count { counted } => self.overlay.show_count(counted, &reply, self.scripted),
+            TillCommand::Count { counted } => self.overlay.show_count(view, counted, &reply, self.scripted),
             TillCommand::ReportX => self.overlay.show_x_report(reply),
             TillCommand::CloseShift { .. } => self.overlay.show_z_report(reply),
 
@@ -274,17 +273,17 @@ impl CashierOverlay {
         }
     }
 
-    fn show_count(&mut self, counted: &CountedCash, reply: &TillReply, is_scripted: bool) {
+    fn show_count(&mut self, view: &TillView, counted: &CountedCash, reply: &TillReply, is_scripted: bool) {
         let over_short = reply.over_short;
         // The keys of a script must mean the same whatever the till suspects.
         let causes = if is_scripted { Vec::new() } else { reply.causes.clone() };
         let closes_shift = matches!(&self.page, ScreenPage::Count(dialog) if dialog.closing);
         if closes_shift {
-            let open_checks = reply.open_checks.clone();
-            let cards_expected = reply.totals.as_ref().map(|totals| totals.charged_by(TenderKind::Card));
-            let counted = counted.clone();
-            self.page =
-                ScreenPage::Ask(Confirmation::CloseShift { counted, over_short, cards_expected, causes, open_checks });
+            let mut counted = counted.clone();
+            counted.handover.float_left = view.float_left.unwrap_or_default().min(counted.amount);
+            let totals = reply.totals.clone();
+            let closing = ShiftClosing { counted, totals, over_short, causes, open_checks: reply.open_checks.clone() };
+            self.page = ScreenPage::Ask(Confirmation::CloseShift(Box::new(closing)));
         } else {
             self.report(InfoDialog::Count { counted: counted.amount, over_short, causes });
         }

@@ -11,7 +11,9 @@ use super::button::tap_json;
 use super::keyboard::TouchKeyboard;
 use super::sale::{QuantityStepper, TileGrid};
 use super::{PageSource, TouchButton, TouchMessage, capitalised, icon, outcome, sheet_buttons};
-use crate::screen::{CashierMenu, DialogFieldKind, FormDialog, ReturnDialog, ScreenPage, ScreenStage, SearchDialog};
+use crate::screen::{
+    CashierMenu, Confirmation, DialogFieldKind, FormDialog, ReturnDialog, ScreenPage, ScreenStage, SearchDialog,
+};
 
 /// A question has no more rows than this; anything longer is a sheet.
 const QUESTION_ROWS_MAX: usize = 6;
@@ -141,7 +143,7 @@ pub(super) fn of_cashier(source: &PageSource<'_>, model: &ViewModel) -> Option<T
         (ScreenStage::Menu, ScreenPage::Menu { menu, .. }) => self::menu(source, dialog, *menu),
         (ScreenStage::Search, ScreenPage::Search(search)) => self::search(source, dialog, search),
         (ScreenStage::Back, ScreenPage::Back(chosen)) if chosen.refund.is_none() => take_back(source, dialog, chosen),
-        (ScreenStage::Count, _) => return None,
+        (ScreenStage::Count, _) | (_, ScreenPage::Ask(Confirmation::CloseShift(_))) => return None,
         (ScreenStage::Back | ScreenStage::Ask, _) => {
             // Buttons stand for the keys that these dialogs list.
             let rows = dialog.rows.iter().filter(|row| !matches!(row, DialogRow::Pair { .. })).cloned().collect();

@@ -92,13 +92,12 @@ fn of_question(source: &PageSource<'_>, question: &Confirmation) -> Vec<TouchBut
     match question {
         Confirmation::Leave => vec![no("tap-back")],
         Confirmation::Number { .. } => vec![no("tap-no-change"), key("tap-yes-right", "y")],
-        Confirmation::CloseShift { .. } => vec![no("tap-back"), key("tap-recount", "r"), key("tap-close-shift", "z")],
-        Confirmation::CorrectTender(_) => {
+        Confirmation::CorrectTender(sale) => {
             let tender = |tender| {
                 let name = source.screen.shop.keys_of(CashierAction::Pay(tender)).next()?;
                 Some(TouchButton::new(capitalised(&source.texts.tr(&tender_key(tender))), &key_tap(name)))
             };
-            let tenders = corrected_tenders(source.view).filter_map(tender);
+            let tenders = corrected_tenders(source.view, sale).filter_map(tender);
             [no("tap-back")].into_iter().chain(tenders).collect()
         }
         _ => vec![no("tap-no"), key("tap-yes", "Enter")],

@@ -65,7 +65,7 @@ pub fn cashier_operations(receipt: &OpenReceipt, movements: &[AccountMovement]) 
                 .traits
                 .load
                 .as_ref()
-                .is_some_and(|load| !load.is_repeated() && !matches!(load.wallet, Wallet::Points | Wallet::Credit));
+                .is_some_and(|load| !load.is_repeated && !matches!(load.wallet, Wallet::Points | Wallet::Credit));
             if loads_money && line.amount.is_positive() {
                 operations.push(CashierOperation::GiftLoad(line.amount));
             }

@@ -121,16 +121,14 @@ pub struct AccountLoad {
     /// The last day on which a gift card can be redeemed; none: for ever.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub valid_until: Option<NaiveDate>,
+    /// The line repeats a sold one, in a return or a correction. It is money held, and loads nothing.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_repeated: bool,
 }
 
 impl AccountLoad {
-    /// A line that repeats a sold one has this. It is money held, and loads nothing.
-    pub fn repeated() -> AccountLoad {
-        AccountLoad { wallet: Wallet::Gift, number: String::new(), points: None, valid_until: None }
-    }
-
-    pub fn is_repeated(&self) -> bool {
-        self.number.is_empty()
+    pub fn new(wallet: Wallet, number: String) -> AccountLoad {
+        AccountLoad { wallet, number, points: None, valid_until: None, is_repeated: false }
     }
 }
 

@@ -256,6 +256,26 @@ pub struct ShiftClosed {
     /// The cashier has read this total on a card terminal that the till does not drive.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cards: Option<Money>,
+    #[serde(default, skip_serializing_if = "DrawerHandover::is_empty")]
+    pub handover: DrawerHandover,
+}
+
+/// What a cashier says of the counted cash when the shift closes.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct DrawerHandover {
+    /// This much stays in the drawer for the next shift. The rest goes to the safe.
+    pub float_left: Money,
+    /// It is the number of the bag that goes to the safe.
+    pub bag: String,
+    /// It says why the count differs from what was expected.
+    pub reason: String,
+}
+
+impl DrawerHandover {
+    pub fn is_empty(&self) -> bool {
+        *self == DrawerHandover::default()
+    }
 }
 
 impl ShiftClosed {

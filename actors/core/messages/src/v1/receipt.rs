@@ -354,6 +354,11 @@ impl Receipt {
         self.order.as_ref().is_some_and(|order| order.step.moves_only_money())
     }
 
+    /// Tells whether its tender can be corrected to its customer's account. Money that is held is paid with money.
+    pub fn may_go_on_account(&self) -> bool {
+        self.customer.is_some() && !self.moves_deposit() && self.lines.iter().all(|line| line.voided || !line.load)
+    }
+
     pub fn unsold_takings(&self) -> UnsoldTakings {
         if self.moves_deposit() {
             UnsoldTakings::of_deposit(self.kind, self.total)

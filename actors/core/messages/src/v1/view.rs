@@ -31,6 +31,9 @@ pub struct TillView {
     /// The shift is over 24 hours old. A till without a fiscal device sells on.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub shift_overdue: bool,
+    /// The last closing has left this in the drawer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub float_left: Option<Money>,
     /// The computer's clock has leapt, so receipts may get a wrong date.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_clock_in_doubt: bool,

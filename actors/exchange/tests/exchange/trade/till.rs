@@ -242,6 +242,7 @@ impl Till {
             approver: None,
             devices: None,
             cards: None,
+            handover: Default::default(),
         })));
         self.documents
     }

@@ -75,7 +75,7 @@ pub(crate) async fn returned_card(
     let customer = match CardLookup::new(till_state).await.ask_store(number).await {
         Some(Identification::Customer(customer)) => customer,
         Some(Identification::Declined(decline)) => return Err(declined(&decline)),
-        None => return Err(refused(SaleError::StoreUnreachable(sale.uid))),
+        None => return Err(refused(SaleError::GiftCardUnchecked)),
     };
     let left = customer.wallets.iter().filter(|state| state.wallet == Wallet::Gift).map(|state| state.balance).sum();
     if left < line.amount { Err(refused(SaleError::GiftCardUsed { left })) } else { Ok(number.to_owned()) }
@@ -97,7 +97,7 @@ pub(super) async fn with_expiry(till_state: &TillState, number: &str, mut refusa
 }
 
 fn gift_load(traits: &LineTraits) -> Option<&AccountLoad> {
-    traits.load.as_ref().filter(|load| load.wallet == Wallet::Gift && !load.is_repeated())
+    traits.load.as_ref().filter(|load| load.wallet == Wallet::Gift && !load.is_repeated)
 }
 
 fn loads_of(receipt: &OpenReceipt, number: &str) -> Vec<Money> {

@@ -313,7 +313,7 @@ fn loyalty_line(line: &Line) -> LoyaltyLine {
 }
 
 fn load_movement(line: &Line) -> Option<AccountMovement> {
-    let load = line.traits.load.as_ref().filter(|load| !load.is_repeated() && line.amount.is_positive())?;
+    let load = line.traits.load.as_ref().filter(|load| !load.is_repeated && line.amount.is_positive())?;
     let operation = operation_of(Uuid::now_v7());
     let amount = load.points.map_or(line.amount, |bought| bought.amount);
     let expires_on = load.points.map_or(load.valid_until, |bought| bought.expires_on);

@@ -3,7 +3,7 @@
 use domain::money::Money;
 use serde::{Deserialize, Serialize};
 
-use crate::v1::document::DenominationCount;
+use crate::v1::document::{DenominationCount, DrawerHandover};
 
 /// What a person counted in the drawer.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -14,11 +14,14 @@ pub struct CountedCash {
     /// It is the total after refunds on the slip of a card terminal that the till does not drive.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cards: Option<Money>,
+    /// Only a closing has it.
+    #[serde(default, skip_serializing_if = "DrawerHandover::is_empty")]
+    pub handover: DrawerHandover,
 }
 
 impl From<Money> for CountedCash {
     fn from(amount: Money) -> CountedCash {
-        CountedCash { amount, pieces: Vec::new(), cards: None }
+        CountedCash { amount, ..CountedCash::default() }
     }
 }
 
