@@ -14,4 +14,5 @@ mod paging;
 mod picking;
 mod products;
 mod reports;
+mod staff;
 mod tasks;

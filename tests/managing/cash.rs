@@ -115,7 +115,10 @@ fn a_float_that_stays_in_the_drawer_is_not_in_the_safe() {
         assert!(owner.page("/money/cash/history?store=S1").await.contains("B-17"));
 
         shop.run(NEXT_SHIFT).await;
-        assert_eq!(safe(&owner).await["balance"], "7390.00", "the next count of the safe shows whether it came");
+        assert_eq!(safe(&owner).await["balance"], "7290.00");
+        let actions = owner.json("/api/v1/reports/cashier_actions?from=2026-06-01&to=2026-06-30").await;
+        let short = actions.as_array().unwrap().iter().find(|row| row["action"] == "did_float_short");
+        assert_eq!(short.unwrap()["amount"], "100.00");
         let page = owner.page(PAGE).await;
         assert!(page.contains("In drawers</dt><dd>900.00") && page.contains("Opened with 100.00 less"), "{page}");
         shop.close().await;

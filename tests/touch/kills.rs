@@ -26,9 +26,9 @@ fn a_till_that_is_killed_at_any_step_charges_once_and_its_screen_comes_back() {
         let tablet = Tablet::switch_on().await;
         let code = shop.screen_command(number, &["pair"]).unwrap();
         tablet.pair(&format!("http://127.0.0.1:{port}/?code={}", code.trim())).await;
+        tablet.tap("Anna Ivanova").await;
+        tablet.fill_in(&["1111", "5000"]).await;
         tablet.shows("Desk light").await;
-        tablet.fill_in(&["1", "1111", "5000"]).await;
-        tablet.shows("Anna Ivanova").await;
 
         let by_card = SagaStep::ALL.into_iter().filter(|step| *step != SagaStep::Open).map(|step| (step, CARD));
         let in_cash = [SagaStep::Paying, SagaStep::Registered].map(|step| (step, EXACT_CASH));

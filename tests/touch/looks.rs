@@ -67,7 +67,7 @@ fn every_kind_of_touch_page_is_accessible_and_fits() {
             let page = |name| format!("{name} in {language}");
 
             inspection.tablet.pair(&link("till")).await;
-            inspection.check(&page("signing on"), ".tile").await;
+            inspection.check(&page("signing on"), ".people .choice").await;
             inspection.tablet.fill_in(&["1", "1111", "5000"]).await;
             inspection.tablet.spot_of(".who").await;
             inspection.tablet.scan(&format!("{MILK}\n{COFFEE}")).await;
@@ -79,7 +79,7 @@ fn every_kind_of_touch_page_is_accessible_and_fits() {
             inspection.tablet.tap(".quick .btn:last-child").await;
             inspection.check(&page("the change"), ".ask .figure").await;
             inspection.tablet.tap(".bar nav button:last-child").await;
-            inspection.check(&page("the menu"), ".option").await;
+            inspection.check(&page("the menu"), ".task").await;
             inspection.tablet.press(["4".to_owned()]).await;
             inspection.check(&page("the count"), ".counting").await;
             inspection.tablet.key_in("5000").await;

@@ -10,7 +10,7 @@ use program::feature::NodeContext;
 use runtime::clock::{Clock, DAY_MS};
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
-use sea_orm::{DbErr, FromQueryResult};
+use sea_orm::{DatabaseTransaction, DbErr, FromQueryResult};
 use uuid::Uuid;
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(10);
@@ -48,7 +48,7 @@ async fn report_abandoned(database: &Database, directory: &Directory, clock: &Cl
     for unclosed in db::sql(UNCLOSED, []).fetch_rows::<UnclosedShift>(&database.reader).await? {
         let Some(why) = why_abandoned(&unclosed, directory, clock) else { continue };
         let UnclosedShift { store, till, shift, .. } = unclosed;
-        let about = format!("{store}/{till}/{shift}");
+        let about = subject(&store, till, shift);
         let text = format!(
             "Shift {shift} of till {till} was not closed, and {why}. Close it at the till if it is still open there, \
              or count its drawer against its receipts."
@@ -62,6 +62,15 @@ async fn report_abandoned(database: &Database, directory: &Directory, clock: &Cl
     let transaction = database.begin().await?;
     incidents::write(&transaction, rows).await?;
     transaction.commit().await
+}
+
+fn subject(store: &str, till: i64, shift: i64) -> String {
+    format!("{store}/{till}/{shift}")
+}
+
+/// A till that was only cut off has closed its shift after all.
+pub(crate) async fn withdraw(db: &DatabaseTransaction, store: &str, till: i64, shift: i64) -> Result<(), DbErr> {
+    incidents::withdraw(db, KIND, Uuid::nil(), &subject(store, till, shift)).await
 }
 
 /// Returns `None` while somebody may still close the shift.

@@ -16,14 +16,14 @@ use domain::word::{from_word, word_of};
 use messages::codec::from_body;
 use messages::v1::document::{AuditKind, CashKind, Document, ShiftClosed};
 use messages::v1::receipt::{Receipt, ReceiptLine, ReceiptTender};
-use migrations::trade::cash_movement;
+use migrations::trade::{cash_movement, shift};
 use program::books::PostingAge;
 use sea_orm::{DatabaseTransaction, DbErr, FromQueryResult, Value};
 use serde::Serialize;
 use strum::VariantArray;
 use trade::receipts::{self, COLUMNS, ReceiptKey, StoredReceipt, StoredReceiptKind};
 
-use crate::cash::drawers::DrawerId;
+use crate::cash::drawers::{DrawerId, floats_short};
 use crate::cash::postings::day_of_move;
 use crate::day_corrections::MovingReceipt;
 use crate::parked::PARKED;
@@ -69,6 +69,8 @@ pub(crate) enum LossAction {
     VouchedForWay,
     /// The terminal's slip at the closing had less than the receipts say was paid by card.
     CardsShort,
+    /// The shift began with less than the one before had left in the drawer.
+    FloatShort,
     PaidOut,
     PickupWithoutReason,
     OpenedDrawer,
@@ -82,7 +84,7 @@ impl LossAction {
         match self {
             OpenedDrawer | Reprinted => TIMES_STANDING_OUT,
             VouchedForWay => i64::MAX,
-            CardsShort => limit.minor() / 10,
+            CardsShort | FloatShort => limit.minor() / 10,
             Parked | ExchangedForGiftCard | CorrectedToCard | AnonymousCredit => limit.minor() / 2,
             RefundedWithoutReceipt | RefundedDeposit | BoughtEmpties | CardByHand | PaidOut => limit.minor(),
             Cancelled | Voided | Discounted | RefundedCash | RefundedUnconfirmed | PickupWithoutReason => {
@@ -93,7 +95,7 @@ impl LossAction {
 
     fn is_of_ended_receipt(self) -> bool {
         use LossAction::*;
-        !matches!(self, Parked | CardsShort | PaidOut | PickupWithoutReason | OpenedDrawer | Reprinted)
+        !matches!(self, Parked | CardsShort | FloatShort | PaidOut | PickupWithoutReason | OpenedDrawer | Reprinted)
     }
 
     pub(crate) fn has_amount(self) -> bool {
@@ -230,6 +232,7 @@ impl ActionBatch {
             let approves = |right: &str| match action {
                 LossAction::Voided => right == "void_lines",
                 LossAction::Discounted => right == "discount",
+                LossAction::AnonymousCredit => right == "sell_on_credit",
                 LossAction::Cancelled => right == "cancel_receipt",
                 LossAction::CardByHand | LossAction::VouchedForWay | LossAction::ExchangedForGiftCard => false,
                 _ => receipt.kind == ReceiptKind::Return,
@@ -294,6 +297,12 @@ impl ActionBatch {
                 };
                 add(day, &noted.store, &noted.operator, action, Money::ZERO);
             }
+            Document::ShiftOpened(opened) => {
+                let shift = DrawerId::of(&opened.store, opened.till, opened.shift).shift(db).await?;
+                for (_, short) in floats_short(db, shift.as_slice()).await? {
+                    add(Some(opened.business_day), &opened.store, &opened.operator, LossAction::FloatShort, short);
+                }
+            }
             Document::ShiftClosed(closed) => {
                 let Some(short) = cards_short(closed) else { return Ok(()) };
                 let day = day_of_shift(DrawerId::of(&closed.store, closed.till, closed.totals.shift)).await?;
@@ -316,9 +325,12 @@ impl ActionBatch {
             self.add(place.key(&operator, action), 1, Money::ZERO, false);
         }
 
-        let select = format!("SELECT closing FROM shift WHERE {OF_DAY} AND closing IS NOT NULL");
-        let closings: Vec<Vec<u8>> = db::sql(select, place.values()).fetch_column(db).await?;
-        for closed in closings.iter().filter_map(|body| from_body::<ShiftClosed>(body).ok()) {
+        let select = format!("SELECT * FROM shift WHERE {OF_DAY}");
+        let shifts: Vec<shift::Model> = db::sql(select, place.values()).fetch_rows(db).await?;
+        for (shift, short) in floats_short(db, &shifts).await? {
+            self.add(place.key(&shift.operator, LossAction::FloatShort), 1, short, false);
+        }
+        for closed in shifts.iter().filter_map(|shift| from_body::<ShiftClosed>(shift.closing.as_ref()?).ok()) {
             if let Some(short) = cards_short(&closed) {
                 self.add(place.key(&closed.operator.0, LossAction::CardsShort), 1, short, false);
             }
@@ -457,8 +469,11 @@ pub(crate) async fn standing_out(
     today: NaiveDate,
 ) -> Result<Vec<StandingOut>, DbErr> {
     let mut filter = SqlFilter::default();
-    let over =
-        |action: &LossAction| format!("action = '{}' AND weight >= {}", word_of(action), action.threshold(limit));
+    let over = |action: &LossAction| {
+        // Money that nobody owes is the owner's concern, whoever has approved it.
+        let measure = if *action == LossAction::AnonymousCredit { "amount" } else { "weight" };
+        format!("action = '{}' AND {measure} >= {}", word_of(action), action.threshold(limit))
+    };
     filter.sql +=
         &format!(" AND NOT is_seen AND ({})", Vec::from_iter(LossAction::VARIANTS.iter().map(over)).join(" OR "));
     filter.and("business_day >= ?", from);

@@ -2,6 +2,7 @@
 
 pub mod audit;
 pub(crate) mod best_sellers;
+mod by_person;
 pub mod cancelled;
 pub mod cash;
 pub mod cashier_actions;

@@ -7,6 +7,7 @@
 mod blocks;
 pub(crate) mod due;
 pub mod edits;
+mod former_operators;
 pub(crate) mod imports;
 pub mod log;
 pub(crate) mod operators;

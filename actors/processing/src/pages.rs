@@ -182,6 +182,7 @@ fn flash_for(l10n: &Localizer, done: &str) -> Flash {
     Flash::done(match done {
         "" => None,
         "asked" => Some(l10n.tr("done-asked")),
+        "late" => Some(l10n.tr("done-late")),
         _ => Some(l10n.tr("done")),
     })
 }

@@ -14,12 +14,12 @@ mod view;
 mod z_report;
 
 use domain::ids::StoreId;
-use std::collections::{BTreeMap, BTreeSet};
+use program::staff::{Staff, WorkTime};
+use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use link::datasets::read::by_keys;
 use link::requests::MailReceiptRpc;
-use messages::v1::catalogue::{OPERATORS, Operator};
 use messages::v1::receipt::Receipt;
 use messages::v1::settings::{ReceiptText, SettingsSection as _, TILL_SETTINGS};
 use program::directory::DirectoryCache;
@@ -74,13 +74,13 @@ impl ReceiptsState {
     /// Lays the receipt out as it was printed, or as a copy.
     async fn printed(&self, receipt: &Receipt, copy: Option<ReceiptCopy<'_>>) -> Result<Vec<String>, DbErr> {
         let settings = self.paper_settings(&receipt.store).await?;
-        let staff = OperatorNames::load(&self.reader, [receipt.operator.0.as_str()]).await?;
+        let staff = Staff::with_numbers(&self.reader, [receipt.operator.0.as_str()]).await?;
         let cashier = match &copy {
-            Some(copy) => copy.printed_by,
-            None => staff.0.get(&receipt.operator.0).unwrap_or(&receipt.operator.0),
+            Some(copy) => copy.printed_by.to_owned(),
+            None => staff.member(&receipt.operator.0, time_of(receipt)).name_or_number(),
         };
         let number = copy.as_ref().map(|copy| copy.number);
-        Ok(receipt_text::plain(&settings, &self.directory.current(), receipt, cashier.to_owned(), number))
+        Ok(receipt_text::plain(&settings, &self.directory.current(), receipt, cashier, number))
     }
 }
 
@@ -153,20 +153,6 @@ fn label(l10n: &Localizer, name: &str) -> String {
     l10n.tr(&format!("column-{}", name.replace('_', "-")))
 }
 
-/// The names of the tills' people, by number.
-struct OperatorNames(BTreeMap<String, String>);
-
-impl OperatorNames {
-    async fn load<'a>(
-        db: &DatabaseConnection,
-        numbers: impl IntoIterator<Item = &'a str>,
-    ) -> Result<OperatorNames, DbErr> {
-        let found: BTreeMap<String, Operator> = by_keys(db, OPERATORS, BTreeSet::from_iter(numbers)).await?;
-        Ok(OperatorNames(found.into_iter().map(|(number, operator)| (number, operator.name)).collect()))
-    }
-
-    /// "Anna Ivanova (1)", or the number of somebody who is not on the list.
-    fn name_and_number(&self, number: &str) -> String {
-        self.0.get(number).map_or_else(|| number.to_owned(), |name| format!("{name} ({number})"))
-    }
+fn time_of(receipt: &Receipt) -> WorkTime {
+    WorkTime::At(receipt.at.timestamp_millis())
 }

@@ -12,6 +12,7 @@ use domain::word::from_word;
 use futures_util::future::try_join;
 use messages::v1::business::{Directory, TillRecord};
 use messages::v1::receipt::Receipt;
+use program::staff::Staff;
 use sea_orm::DbErr;
 use sheets::excerpt;
 use trade::receipts::{self, ReceiptKey, ReceiptListing};
@@ -29,7 +30,7 @@ use web::texts::Localizer;
 
 use crate::query::{ReceiptSearch, ReceiptSearchQuery};
 use crate::search::{FILE_BUDGET, KINDS, PAGE_BUDGET, SearchCursor, SearchResults, search};
-use crate::{LoadedReceipt, OperatorNames, PATH, ReceiptsPage, ReceiptsState, address, label, number};
+use crate::{LoadedReceipt, PATH, ReceiptsPage, ReceiptsState, address, label, number, time_of};
 
 /// The list names this many items of each receipt.
 const ITEM_NAMES_MAX: usize = 3;
@@ -244,13 +245,13 @@ fn damage_warning(l10n: &Localizer, results: &SearchResults) -> Option<String> {
 }
 
 async fn results_table(page: &ReceiptsPage, rows: &[LoadedReceipt]) -> Result<ReportTable, DbErr> {
-    let cashiers = OperatorNames::load(&page.reader, rows.iter().map(|row| row.receipt.operator.0.as_str())).await?;
+    let cashiers = Staff::with_numbers(&page.reader, rows.iter().map(|row| row.receipt.operator.0.as_str())).await?;
     Ok(ReportBuilder::new(rows)
         .text("number", |row| row.number())
         .text("at", |row| page.l10n.time(row.receipt.at.timestamp_millis(), *row.receipt.at.offset()))
         .word("kind", |row| row.kind.as_str())
         .money("total", |row| row.receipt.total.minor())
-        .text("cashier", |row| cashiers.name_and_number(&row.receipt.operator.0))
+        .text("cashier", |row| cashiers.member(&row.receipt.operator.0, time_of(&row.receipt)).name_and_number())
         .text("items", |row| item_names(&row.receipt))
         .table())
 }

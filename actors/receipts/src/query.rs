@@ -1,6 +1,5 @@
 //! The fields of the search form, and the filter that they describe.
 
-use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use chrono::{Days, NaiveDate, NaiveTime, TimeDelta};
@@ -13,14 +12,15 @@ use domain::validation::ValidationError;
 use domain::word::from_word;
 use domain::{require, validation_error};
 use link::datasets::read::{by_keys, items_with_barcode, scan};
-use messages::v1::catalogue::{ITEMS, OPERATORS, Operator};
+use messages::v1::catalogue::{FORMER_OPERATORS, FormerOperator, ITEMS, OPERATORS, Operator};
+use program::staff::{Staff, WorkTime};
 use sea_orm::{DatabaseConnection, DbErr};
 use serde::Deserialize;
 use sheets::cell::{self, DateOrder};
 use sheets::{DecimalMark, excerpt};
 use web::rights::StoreScope;
 
-use crate::search::{ItemFilter, KINDS, ReceiptFilter, SearchCursor};
+use crate::search::{CashierTenures, ItemFilter, KINDS, ReceiptFilter, SearchCursor};
 
 /// A search without a first day goes back this far.
 const DEFAULT_PERIOD: Days = Days::new(30);
@@ -115,7 +115,7 @@ impl ReceiptSearchQuery {
             None => visible.only().map(|stores| stores.into_iter().map(str::to_owned).collect()),
         };
         if let Some(cashier) = non_empty(&self.cashier) {
-            filter.cashiers = Some(cashier_numbers(db, cashier).await?);
+            filter.cashiers = Some(cashier_tenures(db, cashier).await?);
         }
         if let Some(item) = non_empty(&self.item) {
             filter.goods = Some(item_filter(db, item).await?);
@@ -145,21 +145,31 @@ fn whole_hour(hour: u32) -> Option<RangeInclusive<NaiveTime>> {
 }
 
 /// `typed` is a cashier's number, a part of a name, or "Anna (1)" as the list writes it.
-async fn cashier_numbers(db: &DatabaseConnection, typed: &str) -> Result<BTreeSet<String>, DbErr> {
-    let in_brackets = typed.strip_suffix(')').and_then(|rest| rest.rsplit_once('(')).map(|(_, number)| number);
-    let typed = in_brackets.filter(|number| number.parse::<u64>().is_ok()).unwrap_or(typed);
-    let mut numbers = BTreeSet::from([typed.to_owned()]);
+async fn cashier_tenures(db: &DatabaseConnection, typed: &str) -> Result<CashierTenures, DbErr> {
+    let mut tenures = CashierTenures::from([(typed.to_owned(), vec![i64::MIN..=i64::MAX])]);
     if typed.bytes().all(|byte| byte.is_ascii_digit()) {
-        return Ok(numbers);
+        return Ok(tenures);
     }
-    let name = SearchText::new(typed);
-    scan(db, OPERATORS, |number, operator: Operator| {
-        if name.matches(&operator.name) {
-            numbers.insert(number);
+    let listed = typed.strip_suffix(')').and_then(|rest| rest.rsplit_once('('));
+    let listed = listed.filter(|(_, number)| number.parse::<u64>().is_ok());
+    let name = SearchText::new(listed.map_or(typed, |(name, _)| name));
+    let mut numbers = Vec::new();
+    scan(db, OPERATORS, |number, operator: Operator| numbers.extend(name.matches(&operator.name).then_some(number)))
+        .await?;
+    scan(db, FORMER_OPERATORS, |number, _: Vec<FormerOperator>| numbers.push(number)).await?;
+
+    let staff = Staff::with_numbers(db, Vec::from_iter(numbers.iter().map(String::as_str))).await?;
+    for number in numbers {
+        let mut times = staff.tenures(&number);
+        times.retain(|time| {
+            let person = staff.member(&number, WorkTime::At(*time.end()));
+            name.matches(&person.name) && listed.is_none_or(|(_, listed)| person.number == listed)
+        });
+        if !times.is_empty() {
+            tenures.insert(number, times);
         }
-    })
-    .await?;
-    Ok(numbers)
+    }
+    Ok(tenures)
 }
 
 async fn item_filter(db: &DatabaseConnection, typed: &str) -> Result<ItemFilter, DbErr> {

@@ -1,7 +1,7 @@
 //! Goes back through receipts, day by day and a window of time at once. The index says which receipts to read. On a day
 //! that it does not cover yet, all are read.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use chrono::{NaiveDate, NaiveTime, Timelike};
@@ -46,6 +46,9 @@ const ROWS_AT_ONCE: usize = 400;
 pub(crate) const KINDS: [&str; 8] =
     ["closed", "sale", "return", "return_without_receipt", "cancelled", "parked", "with_voids", "with_discounts"];
 
+/// It has, by operators' numbers, when the people who are sought had them. The times are in Unix milliseconds.
+pub(crate) type CashierTenures = BTreeMap<String, Vec<RangeInclusive<i64>>>;
+
 #[derive(Clone, Debug)]
 pub(crate) enum ItemFilter {
     /// An item in the catalogue has this code.
@@ -67,7 +70,7 @@ pub(crate) struct ReceiptFilter {
     /// One of [`KINDS`], or empty.
     pub(crate) kind: &'static str,
     pub(crate) total: Option<Money>,
-    pub(crate) cashiers: Option<BTreeSet<String>>,
+    pub(crate) cashiers: Option<CashierTenures>,
     pub(crate) goods: Option<ItemFilter>,
     /// The end of a bank card's number.
     pub(crate) card: Option<String>,
@@ -176,7 +179,7 @@ impl ReceiptFilter {
             (!kinds.is_empty()).then(|| SearchClause::one_of(IndexField::Kind, kinds.iter().map(|kind| kind.as_str()))),
             self.special_kind().map(|kind| SearchClause::one_of(IndexField::Kind, [kind])),
             self.total.map(|total| SearchClause::one_of(IndexField::Total, [total.minor()])),
-            self.cashiers.as_ref().map(|cashiers| SearchClause::one_of(IndexField::Cashier, cashiers)),
+            self.cashiers.as_ref().map(|cashiers| SearchClause::one_of(IndexField::Cashier, cashiers.keys())),
             self.card.as_ref().map(|card| SearchClause::ending_like(IndexField::Card, card)),
             self.customer.as_ref().map(|customer| SearchClause::ending_like(IndexField::Customer, customer)),
             self.tender.map(|tender| SearchClause::one_of(IndexField::Tender, [tender.name()])),
@@ -216,13 +219,20 @@ impl ReceiptFilter {
             Some(ItemFilter::Code(code)) => line.code.0 == *code,
             Some(ItemFilter::Text(text)) => has_words(&line.code.0, &line.name, text),
         };
+        let is_by_cashier = |cashiers: &CashierTenures| {
+            cashiers
+                .get(&receipt.operator.0)
+                .into_iter()
+                .flatten()
+                .any(|time| time.contains(&receipt.at.timestamp_millis()))
+        };
         let at = receipt.at.time().with_nanosecond(0).unwrap_or_default();
         let mut proofs = receipt.tenders.iter().filter_map(|tender| tender.proof.as_ref());
         let mut ways = receipt.tenders.iter().filter_map(|tender| tender.way.as_ref());
         self.special_kind().is_none_or(|sought| special_kinds(receipt).any(|kind| kind == sought))
             && self.stores.as_ref().is_none_or(|stores| stores.iter().any(|store| store == receipt.store.as_str()))
             && self.times.as_ref().is_none_or(|times| is_within(times, at))
-            && self.cashiers.as_ref().is_none_or(|cashiers| cashiers.contains(&receipt.operator.0))
+            && self.cashiers.as_ref().is_none_or(is_by_cashier)
             && self
                 .customer
                 .as_ref()

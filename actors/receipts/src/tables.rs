@@ -5,11 +5,12 @@ use domain::quantity::Quantity;
 use domain::receipt::PriceVat;
 use domain::receipt::off::{Deduction, OffBy};
 use messages::v1::receipt::{Receipt, ReceiptLine};
+use program::staff::Staff;
 use trade::receipts::ReceiptAudit;
 use web::report::{ReportBuilder, ReportTable};
 use web::texts::Localizer;
 
-use crate::OperatorNames;
+use crate::time_of;
 
 pub(crate) fn lines(l10n: &Localizer, receipt: &Receipt) -> ReportTable {
     let mut builder = ReportBuilder::new(receipt.lines.iter().filter(|line| !line.voided))
@@ -114,12 +115,7 @@ struct EventRow<'a> {
     approver: Option<&'a str>,
 }
 
-pub(crate) fn events(
-    l10n: &Localizer,
-    receipt: &Receipt,
-    audit: &[ReceiptAudit],
-    staff: &OperatorNames,
-) -> ReportTable {
+pub(crate) fn events(l10n: &Localizer, receipt: &Receipt, audit: &[ReceiptAudit], staff: &Staff) -> ReportTable {
     let removal = |kind, line: &ReceiptLine, quantity: Quantity, amount| EventRow {
         kind,
         subject: format!("{} × {}", l10n.number(&quantity.to_string()), line.name),
@@ -160,6 +156,8 @@ pub(crate) fn events(
         .text("subject", |row| row.subject.clone())
         .money("amount", |row| row.amount.map(Money::minor))
         .text("reason", |row| row.reason)
-        .text("approver", |row| row.approver.map(|number| staff.name_and_number(number)).unwrap_or_default())
+        .text("approver", |row| {
+            row.approver.map(|number| staff.member(number, time_of(receipt)).name_and_number()).unwrap_or_default()
+        })
         .table()
 }

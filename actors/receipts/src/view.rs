@@ -9,6 +9,7 @@ use domain::text::masked;
 use messages::v1::business::Directory;
 use messages::v1::receipt::Receipt;
 use program::mail::OutgoingMail;
+use program::staff::Staff;
 use schemars::JsonSchema;
 use sea_orm::DbErr;
 use serde::Deserialize;
@@ -23,7 +24,7 @@ use web::report::ReportTable;
 use web::texts::Localizer;
 
 use crate::rights::MailReceipts;
-use crate::{LoadedReceipt, OperatorNames, PATH, ReceiptCopy, ReceiptsPage, address, label, number, tables};
+use crate::{LoadedReceipt, PATH, ReceiptCopy, ReceiptsPage, address, label, number, tables, time_of};
 
 /// The page shows this many of a receipt's events, and as many returns.
 const RELATED_MAX: u64 = 200;
@@ -146,7 +147,7 @@ async fn sections(
     let mut people = vec![receipt.operator.0.as_str()];
     people.extend(receipt.approvals.iter().map(|approval| approval.approver.0.as_str()));
     people.extend(audit.iter().filter_map(|event| event.approver.as_deref()));
-    let staff = OperatorNames::load(&page.reader, people).await?;
+    let staff = Staff::with_numbers(&page.reader, people).await?;
 
     let mut about = Section::new(l10n.tr("about"));
     about.facts = facts(l10n, &page.site.directory(), loaded, &staff);
@@ -197,12 +198,7 @@ async fn slip_section(page: &ReceiptsPage, loaded: &LoadedReceipt, copy: Option<
     Ok(section)
 }
 
-fn facts(
-    l10n: &Localizer,
-    directory: &Directory,
-    loaded: &LoadedReceipt,
-    staff: &OperatorNames,
-) -> Vec<(String, String)> {
+fn facts(l10n: &Localizer, directory: &Directory, loaded: &LoadedReceipt, staff: &Staff) -> Vec<(String, String)> {
     let receipt = &loaded.receipt;
     let fiscal = receipt.fiscal.as_ref();
     let till = TillAddress { store: receipt.store.clone(), till: receipt.till };
@@ -214,7 +210,7 @@ fn facts(
         ("till", directory.till_name(&till).map(str::to_owned)),
         ("total", Some(l10n.amount(receipt.total.into(), directory.currency()))),
         ("retendered", receipt.is_retendered.then(|| l10n.tr("retendered-note"))),
-        ("cashier", Some(staff.name_and_number(&receipt.operator.0))),
+        ("cashier", Some(staff.member(&receipt.operator.0, time_of(receipt)).name_and_number())),
         ("shift", Some(receipt.shift.to_string())),
         ("customer", receipt.customer.as_ref().map(mask_phone)),
         ("fiscal_device", fiscal.map(|proof| proof.device.clone())),

@@ -2,12 +2,13 @@
 
 use actix_web::web::Path;
 use askama::Template;
+use program::staff::{Staff, WorkTime};
 use web::address::with_query;
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{PageLayout, Section};
 
 use crate::view::SlipTemplate;
-use crate::{OperatorNames, PATH, ReceiptsPage};
+use crate::{PATH, ReceiptsPage};
 
 #[derive(serde::Deserialize)]
 pub(crate) struct ShiftPath {
@@ -22,8 +23,8 @@ pub(crate) async fn page(page: ReceiptsPage, path: Path<ShiftPath>) -> HttpResul
     let closed = trade::shifts::closing(&page.reader, &store, till, shift).await.map_err(HttpError::internal)?;
     let closed = closed.ok_or_else(HttpError::no_such_page)?;
     let settings = page.paper_settings(&closed.store).await.map_err(HttpError::internal)?;
-    let staff = OperatorNames::load(&page.reader, [closed.operator.0.as_str()]).await.map_err(HttpError::internal)?;
-    let cashier = staff.0.get(&closed.operator.0).unwrap_or(&closed.operator.0).clone();
+    let staff = Staff::with_numbers(&page.reader, [closed.operator.0.as_str()]).await.map_err(HttpError::internal)?;
+    let cashier = staff.member(&closed.operator.0, WorkTime::At(closed.at.timestamp_millis())).name_or_number();
     let lines = receipt_text::plain_z_report(&settings, &page.directory.current(), &closed, cashier);
 
     let title = page.l10n.tr_with("z-report-title", [("number", format!("{store}/{till}-{shift}").into())]);

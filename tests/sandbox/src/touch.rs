@@ -9,7 +9,7 @@ use crate::PATIENCE;
 use crate::browser::Browser;
 
 /// The page for counting the drawer has its keypad here.
-const COUNT_SIDE: &str = "body:has(.counting) .side";
+const COUNT_SIDE: &str = "body:has(.counting, .people) .side";
 const POLL_INTERVAL: Duration = Duration::from_millis(25);
 
 #[derive(Clone, Copy, Debug)]

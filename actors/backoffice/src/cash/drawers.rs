@@ -133,9 +133,13 @@ impl Drawer {
         self
     }
 
-    /// It is below zero if the shift began with less than was left for it, and the rest went to the safe.
-    pub(crate) fn float_from_safe(&self) -> Money {
-        self.float - self.float_found
+    pub(super) fn float_from_safe(&self) -> Money {
+        (self.float - self.float_found).max(Money::ZERO)
+    }
+
+    /// Returns how much less the shift began with than was left for it. That is a loss, like a count that is short.
+    pub(crate) fn float_short(&self) -> Money {
+        (self.float_found - self.float).max(Money::ZERO)
     }
 
     fn changes(&self) -> impl Iterator<Item = Money> {
@@ -275,6 +279,17 @@ async fn floats_found(db: &dyn Executor, shifts: &[shift::Model]) -> Result<BTre
         found.insert(drawer_key(row.till, row.shift), left);
     }
     Ok(found)
+}
+
+/// Lists those of a store's `shifts` that began with less than was left for them, each with the difference.
+pub(crate) async fn floats_short<'a>(
+    db: &dyn Executor,
+    shifts: &'a [shift::Model],
+) -> Result<Vec<(&'a shift::Model, Money)>, DbErr> {
+    let found = floats_found(db, shifts).await?;
+    let short =
+        |row: &'a shift::Model| (row, found[&drawer_key(row.till, row.shift)] - Money::from_minor(row.drawer_float));
+    Ok(shifts.iter().map(short).filter(|(_, short)| short.is_positive()).collect())
 }
 
 /// Adds up the floats that wait in a store's closed drawers.

@@ -60,7 +60,10 @@ async fn post_drawer_as(db: &DatabaseTransaction, id: &DrawerId, age: PostingAge
     let Some(drawer) = drawers::one(db, id).await? else { return Ok(()) };
     let dated = |day, kind, amount| DatedMove { day, store: id.store.clone(), moved: BookMove::new(kind, amount) };
     let days = drawer.first_day..=drawer.last_day;
-    let mut moves = vec![dated(drawer.first_day, MoveKind::Float, drawer.float_from_safe())];
+    let mut moves = vec![
+        dated(drawer.first_day, MoveKind::Float, drawer.float_from_safe()),
+        dated(drawer.first_day, MoveKind::DrawerDifference, -drawer.float_short()),
+    ];
     for step in &drawer.moves {
         moves.push(dated(day_at(db, id, &days, step.at_ms).await?, step.moved.kind, step.moved.amount));
     }

@@ -82,6 +82,7 @@ pub(super) async fn closed(transaction: &DatabaseTransaction, closed: ShiftClose
         closing: Set(Some(to_body(&closed))),
     };
     if let Some(stored) = found {
+        crate::abandoned_shifts::withdraw(transaction, &stored.store, till, number).await?;
         // A correction may have moved it since it was opened.
         let business_day = Set(stored.business_day);
         update_shift(transaction, &stored, shift::ActiveModel { business_day, ..row }).await?;

@@ -8,13 +8,13 @@ mod history;
 mod inbox;
 mod overview;
 
-use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
 use db::database::Database;
 use domain::money::Money;
 use program::feature::{NodeContext, Registration};
 use program::records::Author;
+use program::staff::Staff;
 use runtime::clock::Clock;
 use runtime::spec::Strategy;
 use web::address::with_query;
@@ -28,10 +28,8 @@ use web::site::Pages;
 use web::texts::Texts;
 
 use super::TEXTS;
-use super::query::refused_in;
 use crate::cash::entries::{self, CashEntry, CashEntryError, NewCashEntry};
 use crate::cash::postings;
-use crate::reports::rows::operator_names;
 use crate::rights::KeepCash;
 
 pub const PATH: &str = "/money/cash";
@@ -120,16 +118,6 @@ fn over_or_short(page: &CashPage, difference: Money) -> String {
     page.l10n.tr_with(key, [("amount", page.amount(difference.abs()).into())])
 }
 
-struct CashierNames(HashMap<String, String>);
-
-impl CashierNames {
-    async fn read(page: &CashPage, numbers: BTreeSet<&str>) -> Result<CashierNames, HttpError> {
-        let names = operator_names(&page.database.reader, numbers).await;
-        names.map(CashierNames).map_err(|error| refused_in(&page.l10n, error))
-    }
-
-    /// Somebody who was removed is known by their number.
-    fn of<'a>(&'a self, number: &'a str) -> &'a str {
-        self.0.get(number).map_or(number, String::as_str)
-    }
+async fn read_staff(page: &CashPage, numbers: Vec<&str>) -> Result<Staff, HttpError> {
+    Staff::with_numbers(&page.database.reader, numbers).await.map_err(HttpError::internal)
 }

@@ -2,6 +2,7 @@
 
 use actix_web::web::{Path, Query};
 use messages::v1::business::Directory;
+use program::staff::{Staff, WorkTime};
 use web::forms::choice;
 use web::http_error::HttpResult;
 use web::page::Page;
@@ -18,7 +19,6 @@ use super::query::{self, ReportForPage, last_days, link, refused_in};
 use super::report_view::{ParameterSelect, ReportTemplate, table};
 use super::sales::{item_cell, item_names};
 use super::{TradeState, drill};
-use crate::reports::rows::operator_names;
 use crate::reports::{REPORTS, compare};
 
 pub const PATH: &str = "/reports";
@@ -117,12 +117,12 @@ async fn name_cashiers(
 ) -> Result<(), ReportError> {
     let unnamed = data.column("operator").filter(|_| data.column("operator_name").is_none());
     for column in unnamed.into_iter().chain(data.column("approver")) {
-        let names =
-            operator_names(&page.reader, table.rows.iter().map(|row| row[column].text.as_str()).collect()).await?;
-        for cell in table.rows.iter_mut().map(|row| &mut row[column]) {
-            if let Some(name) = names.get(&cell.text) {
-                cell.text = format!("{name} ({})", cell.text);
-            }
+        let numbers = Vec::from_iter(table.rows.iter().map(|row| row[column].text.as_str()));
+        let staff = Staff::with_numbers(&page.reader, numbers).await?;
+        for (row, cells) in table.rows.iter_mut().zip(&data.rows) {
+            let day = data.column("day").and_then(|day| cells[day].display(&page.l10n).parse().ok());
+            let cell = &mut row[column];
+            cell.text = staff.member(&cell.text, day.map_or(WorkTime::Now, WorkTime::On)).name_and_number();
         }
     }
     Ok(())

@@ -11,7 +11,8 @@ use web::report::{
     Report, ReportArguments, ReportBuilder, ReportError, ReportFuture, ReportResult, ReportSpec, not_too_many,
 };
 
-use super::rows::{DOCUMENTS_MAX, operator_names, within};
+use super::by_person::by_person;
+use super::rows::{DOCUMENTS_MAX, within};
 use super::sum_columns::{SumsSchema, sum_as};
 use super::trade_spec;
 
@@ -56,6 +57,24 @@ struct CashierFigures {
     sales: CashierSales,
     voids: VoidSums,
     drawer_openings: i64,
+}
+
+impl CashierFigures {
+    fn sum_of(parts: &[CashierFigures]) -> CashierFigures {
+        let sum = |of: fn(&CashierFigures) -> i64| parts.iter().map(of).sum();
+        CashierFigures {
+            sales: CashierSales {
+                receipts: sum(|part| part.sales.receipts),
+                net: sum(|part| part.sales.net),
+                net_sales: sum(|part| part.sales.net_sales),
+                discounts: sum(|part| part.sales.discounts),
+                returned_discounts: sum(|part| part.sales.returned_discounts),
+                without_receipt: sum(|part| part.sales.without_receipt),
+            },
+            voids: VoidSums { lines: sum(|part| part.voids.lines), amount: sum(|part| part.voids.amount) },
+            drawer_openings: sum(|part| part.drawer_openings),
+        }
+    }
 }
 
 const VOID_SUMS: &str = "COUNT(*) AS lines, CAST(SUM(amount) AS BIGINT) AS amount";
@@ -116,14 +135,14 @@ impl Report<DatabaseConnection> for CashiersReport {
 }
 
 async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
-    let by_cashier = read_figures(database, arguments).await?;
-    let names = operator_names(database, by_cashier.keys().map(String::as_str).collect()).await?;
-    let mut by_cashier = Vec::from_iter(by_cashier);
+    let by_number = |part| async move { Ok(Vec::from_iter(read_figures(database, &part).await?)) };
+    let by_cashier = by_person(database, arguments, by_number).await?.into_iter();
+    let mut by_cashier = Vec::from_iter(by_cashier.map(|(person, parts)| (person, CashierFigures::sum_of(&parts))));
     by_cashier.sort_by_key(|(_, sums)| Reverse(sums.voids.amount));
 
     let rows = ReportBuilder::new(by_cashier)
-        .text("operator", |(operator, _)| operator.clone())
-        .text("operator_name", |(operator, _)| names.get(operator).cloned().unwrap_or_default())
+        .text("operator", |(person, _)| person.key())
+        .text("operator_name", |(person, _)| person.name.clone())
         .count("receipts", |(_, sums)| sums.sales.receipts)
         .summed()
         .money("net", |(_, sums)| sums.sales.net)

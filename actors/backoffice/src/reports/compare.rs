@@ -15,7 +15,6 @@ use web::report::{
 };
 use web::rights::StoreScope;
 
-use super::rows::operator_names;
 use super::sales::newest_day;
 use super::sums::{NameColumn, SalesSums, summed, summed_without};
 use super::trade_spec;
@@ -150,12 +149,6 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
     if !matches!(by, "day" | "hour") {
         let sign = if arguments.chosen(FIRST.name).is_some() { 1 } else { -1 };
         rows.sort_by_cached_key(|row| sign * row.difference());
-    }
-    if by == "cashier" {
-        let mut names = operator_names(database, rows.iter().map(|row| row.key.as_str()).collect()).await?;
-        for row in &mut rows {
-            row.name = names.remove(&row.key).unwrap_or_default();
-        }
     }
     Ok(table_of(rows, by))
 }

@@ -1,13 +1,11 @@
 //! Queries and cell formatting shared by reports that list individual documents.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::HashMap;
 
 use chrono::{DateTime, FixedOffset, NaiveDate, SubsecRound};
 use db::{QueryExt, SelectExt};
-use link::datasets::read::by_keys;
 use messages::codec::from_body;
 use messages::codec::stored::from_stored;
-use messages::v1::catalogue::{OPERATORS, Operator};
 use migrations::trade::receipt::Column as ReceiptColumn;
 use migrations::trade::shift;
 use sea_orm::sea_query::Expr;
@@ -159,13 +157,4 @@ pub(super) fn of_shifts<T>(rows: Vec<T>, shift: fn(&T) -> &shift::Model) -> Repo
         .text("store", |row| shift(row).store.clone())
         .text("till", |row| shift(row).till)
         .text("shift", |row| shift(row).shift)
-}
-
-/// The names of these operators, except for removed ones.
-pub(crate) async fn operator_names(
-    database: &DatabaseConnection,
-    numbers: BTreeSet<&str>,
-) -> Result<HashMap<String, String>, ReportError> {
-    let found = by_keys::<Operator>(database, OPERATORS, numbers).await?;
-    Ok(found.into_iter().map(|(number, operator)| (number, operator.name)).collect())
 }

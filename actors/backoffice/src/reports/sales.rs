@@ -24,7 +24,7 @@ use web::report::{
     ReportSpec,
 };
 
-use super::rows::{operator_names, within};
+use super::rows::within;
 use super::sum_columns::{JOINED_NET_SALES, SumsSchema, sum_as};
 use super::sums::{NameColumn, SalesSums, days, is_by_items, summed};
 use super::trade_spec;
@@ -70,8 +70,7 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
     };
     let mut report = ReportBuilder::new(&rows).column(ReportColumn::text(by), |(key, _)| cell(key));
     if by == "cashier" {
-        let names = operator_names(database, rows.iter().map(|(number, _)| number.as_str()).collect()).await?;
-        report = report.text("operator_name", |(number, _)| names.get(number).cloned().unwrap_or_default());
+        report = report.text("operator_name", |(_, sums)| sums.name.clone());
     }
     if by == "style" {
         report = report.text("style_name", |(_, sums)| sums.name.clone());

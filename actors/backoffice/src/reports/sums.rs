@@ -9,11 +9,13 @@ use domain::item::TICKET_CODE;
 use futures_util::future::try_join_all;
 use link::datasets::read::by_keys;
 use messages::v1::catalogue::{ITEMS, Item};
+use program::staff::StaffMember;
 use sea_orm::sea_query::{Expr, Query, SelectStatement};
 use sea_orm::{Condition, DatabaseConnection, DatabaseTransaction, DbErr, ExprTrait, FromQueryResult};
 use web::report::{ReportArguments, ReportError, not_too_many};
 use web::rights::StoreScope;
 
+use super::by_person::by_person;
 use super::indexed_items;
 use super::rows::within;
 use super::sum_columns::{SumsSchema, sum_as};
@@ -121,7 +123,7 @@ impl Grouping {
 
 #[derive(Clone, Debug, Default, FromQueryResult)]
 pub(crate) struct SalesSums {
-    /// An item's name, as it is on a receipt.
+    /// A cashier's name, or an item's as it is on a receipt.
     pub(crate) name: String,
     /// Receipts, or lines of items.
     pub(crate) counted: i64,
@@ -170,6 +172,24 @@ pub(crate) async fn summed(
         snapshot.commit().await?;
         return Ok(all);
     }
+    if by != "cashier" {
+        return summed_by_key(database, arguments, by, names).await;
+    }
+    let by_number = |part| async move { Ok(Vec::from_iter(summed_by_key(database, &part, by, names).await?)) };
+    let of_person = |(person, parts): (StaffMember, Vec<SalesSums>)| {
+        let mut sums = SalesSums { name: person.name.clone(), ..SalesSums::default() };
+        parts.iter().for_each(|part| sums.add_times(part, 1));
+        (person.key(), sums)
+    };
+    Ok(by_person(database, arguments, by_number).await?.into_iter().map(of_person).collect())
+}
+
+async fn summed_by_key(
+    database: &DatabaseConnection,
+    arguments: &ReportArguments,
+    by: &str,
+    names: NameColumn,
+) -> Result<BTreeMap<String, SalesSums>, ReportError> {
     // Outside a snapshot the queries run side by side.
     let selects = sums_queries(arguments, by, names, sources_of(database, arguments, by).await?);
     let mut all = BTreeMap::new();

@@ -6,13 +6,15 @@ use std::cmp::Reverse;
 use db::{QueryExt, SelectExt};
 use domain::quantity::Quantity;
 use migrations::trade::voided_line::{Column as VoidColumn, Entity};
+use program::staff::{Staff, WorkTime};
 use sea_orm::{ColumnTrait, DatabaseConnection, EntityTrait, ExprTrait, FromQueryResult, QueryFilter, QuerySelect};
 use web::report::{
     Report, ReportArguments, ReportBuilder, ReportCell, ReportColumn, ReportFuture, ReportResult, ReportSpec,
     not_too_many,
 };
 
-use super::rows::{DOCUMENTS_MAX, local_ms, operator_names, within};
+use super::by_person::by_person;
+use super::rows::{DOCUMENTS_MAX, local_ms, within};
 use super::trade_spec;
 use crate::voids::of_orders::NO_RECEIPT;
 
@@ -35,7 +37,7 @@ async fn lines(database: &DatabaseConnection, arguments: &ReportArguments) -> Re
         (row.business_day, row.store.clone(), row.till, row.sequence, row.at_ms, row.line, !row.partial)
     });
 
-    let names = operator_names(database, rows.iter().map(|row| row.operator.as_str()).collect()).await?;
+    let staff = Staff::with_numbers(database, Vec::from_iter(rows.iter().map(|row| row.operator.as_str()))).await?;
     let quantity = ReportColumn::quantity("quantity");
     let report = ReportBuilder::new(rows)
         .text("day", |row| row.business_day)
@@ -48,7 +50,7 @@ async fn lines(database: &DatabaseConnection, arguments: &ReportArguments) -> Re
         .column(ReportColumn::text("at"), |row| local_ms(row.at_ms, row.offset_s))
         .word("kind", |row| row.kind.clone())
         .text("operator", |row| row.operator.clone())
-        .text("operator_name", |row| names.get(&row.operator).cloned().unwrap_or_default())
+        .text("operator_name", |row| staff.member(&row.operator, WorkTime::At(row.at_ms)).name)
         .text("code", |row| row.code.clone())
         .text("product", |row| row.name.clone())
         .column(quantity, |row| ReportCell::Quantity(Quantity::from_thousandths(row.quantity)))
@@ -78,26 +80,29 @@ impl Report<DatabaseConnection> for VoidsByCashierReport {
 }
 
 async fn by_cashier(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
-    let rows: Vec<CashierVoids> = Entity::find()
-        .select_only()
-        .column(VoidColumn::Operator)
-        .column_as(VoidColumn::Line.count(), "lines")
-        .column_as(VoidColumn::Amount.sum().cast_as("BIGINT"), "amount")
-        .filter(within(arguments))
-        .group_by(VoidColumn::Operator)
-        .limit(DOCUMENTS_MAX as u64 + 1)
-        .fetch_rows(database)
-        .await?;
-    let mut rows = not_too_many(rows, DOCUMENTS_MAX)?;
-    rows.sort_by_cached_key(|row| (Reverse(row.amount), row.operator.clone()));
+    let by_number = |part| async move {
+        let rows: Vec<CashierVoids> = Entity::find()
+            .select_only()
+            .column(VoidColumn::Operator)
+            .column_as(VoidColumn::Line.count(), "lines")
+            .column_as(VoidColumn::Amount.sum().cast_as("BIGINT"), "amount")
+            .filter(within(&part))
+            .group_by(VoidColumn::Operator)
+            .limit(DOCUMENTS_MAX as u64 + 1)
+            .fetch_rows(database)
+            .await?;
+        Ok(not_too_many(rows, DOCUMENTS_MAX)?.into_iter().map(|row| (row.operator.clone(), row)).collect())
+    };
+    let amount = |parts: &[CashierVoids]| parts.iter().map(|part| part.amount).sum::<i64>();
+    let mut rows = Vec::from_iter(by_person(database, arguments, by_number).await?);
+    rows.sort_by_key(|(_, parts)| Reverse(amount(parts)));
 
-    let names = operator_names(database, rows.iter().map(|row| row.operator.as_str()).collect()).await?;
     let report = ReportBuilder::new(rows)
-        .text("operator", |row| row.operator.clone())
-        .text("operator_name", |row| names.get(&row.operator).cloned().unwrap_or_default())
-        .count("lines", |row| row.lines)
+        .text("operator", |(person, _)| person.key())
+        .text("operator_name", |(person, _)| person.name.clone())
+        .count("lines", |(_, parts)| parts.iter().map(|part| part.lines).sum::<i64>())
         .summed()
-        .money("amount", |row| row.amount)
+        .money("amount", |(_, parts)| amount(parts))
         .summed();
     Ok(report.table())
 }

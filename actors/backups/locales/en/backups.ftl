@@ -1,5 +1,5 @@
 menu-backups = Backups
-restored-banner = A backup was restored. See what must be entered again.
+restored-banner = A backup was restored. Check whether anything must be entered again.
 restored-office = The head office was restored
 restored-store = The server of { $name } was restored
 restored-at = Restored

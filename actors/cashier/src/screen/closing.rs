@@ -97,7 +97,9 @@ impl Screen {
             KeyCode::Char('z' | 'Z' | 'я' | 'Я') if lacks_reason => HandoverField::Reason,
             KeyCode::Char('z' | 'Z' | 'я' | 'Я') => {
                 self.overlay.page = ScreenPage::Base;
-                return self.send_by_hand(TillCommand::CloseShift { counted: Some(closing.counted) });
+                let counted = Some(closing.counted.clone());
+                self.overlay.closing_behind = Some(closing);
+                return self.send_by_hand(TillCommand::CloseShift { counted });
             }
             KeyCode::Char('w' | 'W' | 'ц' | 'Ц') => HandoverField::Reason,
             KeyCode::Char('f' | 'F' | 'а' | 'А') => HandoverField::FloatLeft,

@@ -85,6 +85,11 @@ pub(super) fn is_recount(key: KeyEvent) -> bool {
 
 impl Screen {
     pub(super) fn open_closing_count(&mut self, view: &TillView) -> Option<ScreenEffect> {
+        // The till would refuse only after the count. An expired shift carries its sale over.
+        if !view.lines.is_empty() && !view.shift_expired && !self.scripted {
+            self.overlay.page = ScreenPage::Base;
+            return self.overlay.refuse("receipt_open", None);
+        }
         let asks_for_cards = !view.counter.has_card_terminal && !self.scripted;
         self.open(ScreenPage::Count(CountDialog::new(true, &self.shop.cash).with_cards(asks_for_cards)))
     }

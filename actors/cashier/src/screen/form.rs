@@ -272,6 +272,10 @@ impl Screen {
         form.date_order = self.date_order;
         let is_part_of_payment =
             matches!(form.kind, FormKind::Gift { .. } | FormKind::Burn | FormKind::Buyer { is_on_payment: true });
+        let proposes_amount = matches!(form.kind, FormKind::Handover(_) | FormKind::Deposit | FormKind::RefundDeposit);
+        if proposes_amount && form.is_replaceable && matches!(key.code, KeyCode::Char(_)) && !self.scripted {
+            form.clear();
+        }
         let empty = form.fields.get(form.at).is_none_or(|field| field.value.is_empty());
         let step = if key.code == KeyCode::Esc && empty && !self.scripted { FormStep::Leave } else { form.key(key) };
         if let (FormKind::Handover(field), FormStep::Leave | FormStep::Done(_)) = (form.kind, &step) {

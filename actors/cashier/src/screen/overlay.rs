@@ -34,7 +34,7 @@ pub struct UnreadError {
 pub struct CashierOverlay {
     pub(crate) page: ScreenPage,
     pub(crate) notice: Option<Notice>,
-    /// It waits here while one of its forms is open.
+    /// It waits here while one of its forms is open, and until the till has closed the shift.
     pub(super) closing_behind: Option<Box<ShiftClosing>>,
     refusals: VecDeque<UnreadError>,
 }

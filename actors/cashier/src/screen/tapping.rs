@@ -12,7 +12,7 @@ use tui::tap::{KeyboardLayer, ReceiptDelivery, ScreenTap, SeenTap};
 
 use super::scene::SceneCounter;
 use super::typing::TypingState;
-use super::{CashierMenu, CashierOverlay, FormDialog, HandoverField, Screen, ScreenPage, ScreenStage};
+use super::{CashierMenu, CashierOverlay, DialogFieldKind, FormDialog, HandoverField, Screen, ScreenPage, ScreenStage};
 use crate::actions::{self, ActionScope, CashierAction};
 use crate::shop::CommandWord;
 
@@ -93,6 +93,7 @@ impl Screen {
             ScreenTap::Amount(amount) => return self.overlay.set_handover(HandoverField::FloatLeft, &amount),
             ScreenTap::Reason(reason) => return self.overlay.set_handover(HandoverField::Reason, &reason),
             ScreenTap::Field(place) => self.focus_field(view, place),
+            ScreenTap::Operator(number) if stage == ScreenStage::SignOn => self.choose_operator(&number),
             ScreenTap::Group(group) => self.touch.group = group,
             ScreenTap::Keyboard(layer) => self.touch.keyboard = layer,
             ScreenTap::Line(line) => self.selected = Some(line),
@@ -110,7 +111,10 @@ impl Screen {
             }
             ScreenTap::TakeBack { line, quantity } => self.overlay.take_back(line, quantity),
             ScreenTap::SelfService => self.hand_to_customers(),
-            ScreenTap::Quantity { .. } | ScreenTap::Remove { .. } | ScreenTap::Percent { .. } => {}
+            ScreenTap::Operator(_)
+            | ScreenTap::Quantity { .. }
+            | ScreenTap::Remove { .. }
+            | ScreenTap::Percent { .. } => {}
             ScreenTap::Language(_) | ScreenTap::Help(_) | ScreenTap::Attend(_) | ScreenTap::Product(_) => {}
         }
         None
@@ -138,6 +142,16 @@ impl Screen {
             (ScreenStage::Asking, _) => self.prompt.asking.as_mut()?.form.as_mut(),
             (ScreenStage::Form, ScreenPage::Form(form)) => Some(form),
             _ => None,
+        }
+    }
+
+    fn choose_operator(&mut self, number: &str) {
+        self.dismiss_all();
+        self.sign_on.clear();
+        self.sign_on.is_replaceable = false;
+        if !number.is_empty() {
+            self.sign_on.fill(DialogFieldKind::Operator, number);
+            self.sign_on.go_to(DialogFieldKind::Pin);
         }
     }
 

@@ -8,12 +8,14 @@ mod display;
 mod keyboard;
 mod kiosk;
 mod lines;
+mod more;
 mod outcome;
 mod payment;
 mod product;
 mod sale;
 mod sheet;
 mod sheet_buttons;
+mod sign_on;
 
 use std::time::Duration;
 
@@ -30,7 +32,7 @@ use super::hub::TouchFrame;
 use super::tiles::TileBoard;
 use crate::actions::CashierAction;
 use crate::model::view_model;
-use crate::screen::{Screen, ScreenPage, ScreenStage};
+use crate::screen::{CashierMenu, CountDialog, Screen, ScreenPage, ScreenStage, ShiftClosing};
 use crate::texts::ScreenTexts;
 use bar::TopBar;
 
@@ -80,11 +82,6 @@ impl PageSource<'_> {
         picture_address(&self.board.pictures, code)
     }
 
-    fn tint(&self, group: Option<&str>) -> &'static str {
-        let place = self.board.all_groups.iter().position(|known| Some(known.as_str()) == group);
-        place.map_or(UNGROUPED_TINT, |place| TINTS[place % TINTS.len()])
-    }
-
     fn button(&self, key: &str, tap: &ScreenTap) -> TouchButton {
         TouchButton::new(self.texts.tr(key), tap)
     }
@@ -119,6 +116,16 @@ impl TouchMessage {
     }
 }
 
+/// A name keeps its colour, whatever other groups or people are added.
+fn tint_of(name: Option<&str>) -> &'static str {
+    let Some(name) = name.filter(|name| !name.is_empty()) else { return UNGROUPED_TINT };
+    TINTS[name.bytes().fold(0, |place, byte| (place * 3 + usize::from(byte)) % 251) % TINTS.len()]
+}
+
+fn initials(name: &str) -> String {
+    name.split_whitespace().filter_map(|word| word.chars().next()).take(2).collect()
+}
+
 /// The terminal's refusals and labels begin with a small letter.
 fn capitalised(text: &str) -> String {
     let mut letters = text.chars();
@@ -139,13 +146,37 @@ struct TillScreenPage {
     side: String,
 }
 
+/// These fill the work area, where other dialogs only cover it with a sheet.
+#[derive(Clone, Copy, PartialEq)]
+enum OwnPage<'a> {
+    SignOn,
+    More,
+    Count(&'a CountDialog),
+    Closing(&'a ShiftClosing),
+}
+
+impl<'a> OwnPage<'a> {
+    fn of(source: &PageSource<'a>, stage: ScreenStage) -> Option<OwnPage<'a>> {
+        let overlay = &source.screen.overlay;
+        match (stage, &overlay.page) {
+            (ScreenStage::SignOn, _) => Some(OwnPage::SignOn),
+            (ScreenStage::Menu, ScreenPage::Menu { menu: CashierMenu::Cashier, .. }) => Some(OwnPage::More),
+            (ScreenStage::Count, ScreenPage::Count(dialog)) => Some(OwnPage::Count(dialog)),
+            (ScreenStage::Ask | ScreenStage::Form, _) => overlay.closing().map(OwnPage::Closing),
+            _ => None,
+        }
+    }
+}
+
 fn till_page(source: &PageSource<'_>) -> String {
     let model = source.model();
     let stage = source.screen.stage(source.view);
     let page = source.product.page.as_ref();
     let skips_sign_on = stage == ScreenStage::SignOn && page.is_some_and(|page| page.needs_no_operator);
-    let mut sheet =
-        sheet::of_cashier(source, &model).filter(|_| !skips_sign_on).or_else(|| product::sheet(source, page?));
+    let own_page = OwnPage::of(source, stage).filter(|_| !skips_sign_on);
+    let is_covered = own_page.is_none() || stage == ScreenStage::Form || source.screen.help.is_some();
+    let mut sheet = sheet::of_cashier(source, &model).filter(|_| is_covered && !skips_sign_on);
+    sheet = sheet.or_else(|| product::sheet(source, page.filter(|_| own_page.is_none())?));
     let mut message = TouchMessage::of_cashier(source, &model);
     // A product's notice must not hide what the till has refused.
     if let Some(own) = page.and_then(|page| product::message(source, page))
@@ -157,13 +188,8 @@ fn till_page(source: &PageSource<'_>) -> String {
         sheet.message = message.take();
     }
     let is_paying = matches!(stage, ScreenStage::Payment { .. } | ScreenStage::Terminal { .. });
-    let counting = match &source.screen.overlay.page {
-        ScreenPage::Count(dialog) if stage == ScreenStage::Count => Some(dialog),
-        _ => None,
-    };
-    let closing = source.screen.overlay.closing();
-    // The count stands in place of a product's own page too.
-    let page = page.filter(|_| counting.is_none() && closing.is_none());
+    // The till's own pages stand in place of a product's too.
+    let page = page.filter(|_| own_page.is_none_or(|own| own == OwnPage::More));
     let training = source.view.training.then(|| source.texts.tr("tap-training"));
     let busy = Some(model.prompt.busy.clone()).filter(|busy| !busy.is_empty() && sheet.is_none());
     html(&TillScreenPage {
@@ -173,19 +199,22 @@ fn till_page(source: &PageSource<'_>) -> String {
         title: page.map_or(&model.mode, |page| &page.title).clone(),
         bar: TopBar::new(source, &model),
         banners: training.into_iter().chain(source.product.banners.clone()).chain(model.banner.clone()).collect(),
-        work: match (page, counting, closing) {
-            (Some(page), ..) => product::work(source, page),
-            (_, Some(dialog), _) => count::work(source, dialog),
-            (.., Some(check)) => closing::work(source, check),
-            _ if is_paying => payment::work(source),
-            _ => sale::work(source, busy),
+        work: match (own_page, page) {
+            (Some(OwnPage::SignOn), _) => sign_on::work(source, &model),
+            (Some(OwnPage::More), _) => more::work(source),
+            (Some(OwnPage::Count(dialog)), _) => count::work(source, dialog),
+            (Some(OwnPage::Closing(check)), _) => closing::work(source, check),
+            (None, Some(page)) => product::work(source, page),
+            (None, None) if is_paying => payment::work(source),
+            (None, None) => sale::work(source, busy),
         },
-        sheet: sheet.as_ref().map(html).or_else(|| product::own_sheet(page?)),
+        sheet: sheet.as_ref().map(html).or_else(|| product::own_sheet(page.filter(|_| own_page.is_none())?)),
         // A message stands above the total, where it moves no tile and no key from under a finger.
-        side: match (page, counting, closing) {
-            (Some(page), ..) => product::side(page, message),
-            (_, Some(dialog), _) => count::side(source, dialog, message),
-            (.., Some(check)) => closing::side(source, check, message),
+        side: match (own_page, page) {
+            (Some(OwnPage::SignOn), _) => sign_on::side(source, message),
+            (Some(OwnPage::Count(dialog)), _) => count::side(source, dialog, message),
+            (Some(OwnPage::Closing(check)), _) => closing::side(source, check, message),
+            (_, Some(page)) => product::side(page, message),
             _ if is_paying => payment::side(source, message),
             _ => sale::side(source, message),
         },

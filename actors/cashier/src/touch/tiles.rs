@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use domain::ids::OperatorNumber;
 use futures_util::future::BoxFuture;
 use messages::v1::catalogue::Item;
 
@@ -16,10 +17,12 @@ pub trait TileSource: Send + Sync {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TileRequest {
-    /// `None` asks for the favourites. The first group stands in for a tab that does not exist.
+    /// `None` asks for the favourites. The largest group stands in for a tab that does not exist.
     pub group: Option<String>,
     /// A customer is offered only the goods that cannot be scanned.
     pub is_for_customer: bool,
+    /// Only the page for signing on shows people.
+    pub wants_staff: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -34,8 +37,20 @@ pub struct TileBoard {
     pub showcase: Vec<Item>,
     /// It holds the version of each picture, by the code of its item.
     pub pictures: Arc<HashMap<String, u64>>,
-    /// It holds every group in its order, which decides the colours.
-    pub all_groups: Vec<String>,
+    /// The catalogue has empties that are bought back.
+    pub has_buy_back: bool,
+    /// Some name of an item needs Cyrillic letters.
+    pub has_cyrillic: bool,
+    /// These people may sign on here. They are in the order of their names.
+    pub staff: Vec<StaffTile>,
+    /// There are too many people to list.
+    pub is_staff_cut: bool,
+}
+
+#[derive(Clone, Debug)]
+pub struct StaffTile {
+    pub number: OperatorNumber,
+    pub name: String,
 }
 
 #[derive(Clone, Debug)]

@@ -90,9 +90,10 @@ fn places() -> Vec<(TillView, &'static str)> {
         asked(TillPrompt::Age { years: 18, name: "Пиво".into() }),
         asked(two_items()),
     ];
-    let paths = "<Esc> + +500 +5, +90000<Enter> - <F5> <F5>2 <F5>4 <F5>7 <F10> <F9> <F9>1 <F9>11 <F9>22 <F9>4 <F9>9 \
-                 <F9>5<Down> <F9>4100<Enter> <F8>11<Enter> <F8>11<Enter>*+";
+    let paths = "<Esc> + +500 +5, +90000<Enter> - <F5> <F5>2 <F5>4 <F5>7 <F10> <F9> <F9>1 <F9>11 <F9>22 <F9>9 \
+                 <F9>5<Down> <F8>11<Enter> <F8>11<Enter>*+";
     places.extend(paths.split(' ').map(|keys| (sale(), keys)));
+    places.extend(["<F9>4", "<F9>4100<Enter>", "<F9>4100<Enter>f"].map(|keys| (empty(), keys)));
     places
 }
 

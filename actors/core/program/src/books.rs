@@ -334,6 +334,14 @@ pub async fn came_late(db: &dyn Executor, source: &str) -> Result<bool, DbErr> {
     Ok(db::sql(select, [source.into()]).fetch_value::<String>(db).await?.is_some())
 }
 
+/// Returns what moves of the days up to `day` have added to `account` on later days, because they came late.
+pub async fn late_change(db: &dyn Executor, account: BookAccount, day: NaiveDate) -> Result<Money, DbErr> {
+    let mut late = SqlFilter::default();
+    late.and("own_day <> day AND own_day <= ?", day);
+    late.and("day > ?", day);
+    Ok(read_sums(db, OF_DAYS, late).await?.iter().map(|dated| dated.moved.change_of(account)).sum())
+}
+
 /// Its sums are added to those that are stored under its key.
 struct NewRow {
     own_day: NaiveDate,

@@ -21,5 +21,6 @@ pub mod secrets;
 pub mod server_database;
 pub mod settings;
 pub mod size_limit;
+pub mod staff;
 pub mod storage;
 pub mod taxes;

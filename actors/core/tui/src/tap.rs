@@ -35,6 +35,8 @@ pub enum ScreenTap {
     /// It picks a row of a list or a menu, counted from 0.
     Row(usize),
     Field(usize),
+    /// It gives the number of whoever signs on. An empty one asks for it again.
+    Operator(String),
     Item(ItemCode),
     Weigh(ItemCode),
     /// `None` shows the favourites.

@@ -1,11 +1,14 @@
 //! Pages of till operators, with their cards, PINs, roles and stores.
 
+use std::cmp::Reverse;
+
 use actix_web::web::Query;
 use askama::Template;
 use domain::ids::{OperatorNumber, StoreId};
 use domain::word::word_of;
 use messages::v1::business::Directory;
-use messages::v1::catalogue::{Operator, OperatorRole};
+use messages::v1::catalogue::{FormerOperator, Operator, OperatorRole};
+use program::staff::{Staff, WorkTime};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use web::address::escaped;
@@ -38,6 +41,8 @@ pub struct PeopleQuery {
     after: String,
     number: String,
     saved: bool,
+    /// The archived cashier who left at this time, in Unix milliseconds, is to be added again.
+    left: Option<i64>,
 }
 
 pub async fn page(page: StaffPage, query: Query<PeopleQuery>) -> HttpResult {
@@ -61,12 +66,31 @@ pub async fn page(page: StaffPage, query: Query<PeopleQuery>) -> HttpResult {
     }
     section.links.push((l10n.tr("people-roles"), "/tills/settings/roles".to_owned()));
 
+    let staff = Staff::with_former_numbers(&page.reader).await.map_err(failed)?;
+    let sections = [section].into_iter().chain(archive_section(&page, &staff)).collect();
     let flash = Flash::done(query.saved.then(|| l10n.tr("saved")));
-    page.render_sheet(
-        &l10n.tr("people-menu"),
-        PATH,
-        &PageLayout { flash, actions, sections: vec![section], ..PageLayout::default() },
-    )
+    page.render_sheet(&l10n.tr("people-menu"), PATH, &PageLayout { flash, actions, sections, ..PageLayout::default() })
+}
+
+fn archive_section(page: &StaffPage, staff: &Staff) -> Option<Section> {
+    let l10n = &page.l10n;
+    let mut archived =
+        Vec::from_iter(staff.archived().filter(|(_, holder)| page.principal.stores.cover(&holder.stores)));
+    archived.sort_by_key(|(_, holder)| Reverse(holder.until_ms));
+    archived.truncate(ROWS_SHOWN);
+    let bring_back = |(number, holder): &&(&str, &FormerOperator)| {
+        let address = format!("{PERSON}?number={}&left={}", escaped(number), holder.until_ms);
+        Cell::link(l10n.tr("person-bring-back"), address)
+    };
+    let table = TableOf::new(l10n.tr("people-archived"), &archived)
+        .text(l10n.tr("person-number"), |(number, _)| (*number).to_owned())
+        .text(l10n.tr("person-name"), |(_, holder)| Cell::text(&holder.name).tone("wide"))
+        .text(l10n.tr("person-last-day"), |(_, holder)| l10n.day(holder.last_day))
+        .text(l10n.tr("person-action"), bring_back)
+        .or(String::new());
+    let mut section = Section::new(l10n.tr("people-archived"));
+    section.table = Some(table);
+    (!archived.is_empty()).then_some(section)
 }
 
 pub(super) fn table(l10n: &Localizer, directory: &Directory, people: &[Operator]) -> Table {
@@ -94,6 +118,7 @@ pub struct OperatorForm {
     #[serde(deserialize_with = "parsed")]
     is_new: Option<bool>,
     number: String,
+    new_number: Option<String>,
     name: String,
     stores: Repeated,
     pin: Option<String>,
@@ -127,13 +152,15 @@ fn fields(page: &StaffPage, is_new: bool, form_data: &FormData) -> Vec<Field> {
         "stores",
         FieldKind::Words(store_choices(&directory, codes.filter(|code| own_stores.has(code)), &checked)),
     );
-    vec![
+    let mut fields = vec![
         field("number", FieldKind::Text).fixed(!is_new),
         field("name", FieldKind::Text),
         field("role", FieldKind::Choice(roles)),
         if own_stores.is_all() { stores.help(l10n.tr("person-stores-none-is-all")) } else { stores },
         field("tax_number", FieldKind::Text).optional(),
-    ]
+    ];
+    fields.extend((!is_new).then(|| field("new_number", FieldKind::Text).optional()));
+    fields
 }
 
 fn to_form(operator: &Operator) -> Value {
@@ -205,10 +232,26 @@ async fn render(
     page.render(&title, PATH, &Html(sales + &body.render().map_err(HttpError::internal)?))
 }
 
+/// Somebody who comes back gets their own number while it is free, and with it their history.
+async fn proposed_operator(page: &StaffPage, query: &PeopleQuery) -> Result<Value, HttpError> {
+    let known = Staff::with_numbers(&page.reader, [query.number.as_str()]).await.map_err(failed)?;
+    let is_meant =
+        |holder: &FormerOperator| Some(holder.until_ms) == query.left && page.principal.stores.cover(&holder.stores);
+    let Some((number, FormerOperator { name, role, stores, until_ms, .. })) =
+        known.archived().find(|(_, holder)| is_meant(holder))
+    else {
+        return Ok(json!({ "number": staff::next_number(page).await?, "stores": page.principal.stores.0 }));
+    };
+    let is_free = known.member(number, WorkTime::At(*until_ms)).replaced_after.is_none();
+    let number = if is_free { number.to_owned() } else { staff::next_number(page).await? };
+    Ok(json!({ "number": number, "name": name, "role": role, "stores": stores }))
+}
+
 pub async fn person(page: StaffPage, query: Query<PeopleQuery>) -> HttpResult {
-    let fields = fields(&page, query.number.is_empty(), &FormData::new());
-    if query.number.is_empty() {
-        let form_data = forms::fill(&fields, &json!({ "stores": page.principal.stores.0 }));
+    let is_new = query.number.is_empty() || query.left.is_some();
+    let fields = fields(&page, is_new, &FormData::new());
+    if is_new {
+        let form_data = forms::fill(&fields, &proposed_operator(&page, &query).await?);
         return render(&page, FormSubject::NewOperator, &form_data, None).await;
     }
 
@@ -283,11 +326,15 @@ async fn save(
     let OperatorLookup { stored, version } = lookup?;
     let fields = fields(page, is_new, &form.pairs);
     edit::require_fresh(l10n, &fields, stored.as_ref().map(to_form).as_ref(), &mut form.pairs)?;
-    let edit = if form.action == EditAction::Remove {
-        RowEdit::RemoveOperator(OperatorNumber(number))
-    } else {
-        staff::put(page, l10n, from_form(l10n, &fields, form)?, stored.as_ref())?
-    };
-    page.change.edit(l10n, &page.principal, Some(version), edit).await?;
+    if form.action == EditAction::Remove {
+        let edit = RowEdit::RemoveOperator(OperatorNumber(number));
+        return page.change.edit(l10n, &page.principal, Some(version), edit).await.map(drop);
+    }
+    let operator = from_form(l10n, &fields, form)?;
+    let renumbering = staff::renumber(page, l10n, &operator, form.new_number.clone().map(OperatorNumber)).await?;
+    page.change.edit(l10n, &page.principal, Some(version), staff::put(page, l10n, operator, stored.as_ref())?).await?;
+    if let Some(renumbering) = renumbering {
+        page.change.edit(l10n, &page.principal, None, renumbering).await?;
+    }
     Ok(())
 }

@@ -3,7 +3,13 @@
 //! A visitor manages an operator only if all of the operator's stores are theirs, before and after the change.
 //! Otherwise setting a PIN would let them into a store that they do not have.
 
-use messages::v1::catalogue::{OPERATORS, Operator};
+use std::collections::BTreeSet;
+
+use domain::ids::OperatorNumber;
+use domain::validation_error;
+use link::datasets::read::scan;
+use messages::v1::catalogue::{FORMER_OPERATORS, OPERATORS, Operator};
+use serde::de::IgnoredAny;
 use web::http_error::HttpError;
 use web::page::Page;
 use web::rights::ChangePeople;
@@ -13,7 +19,7 @@ use super::{CatalogueState, failed};
 use crate::invalid::InvalidRecord;
 use crate::publisher::edits::{RowEdit, RowVersion};
 use crate::requests::NewOperator;
-use crate::{browse, pin};
+use crate::{browse, pin, rules};
 
 pub(super) type StaffPage = Page<ChangePeople, CatalogueState>;
 
@@ -78,4 +84,35 @@ pub(super) fn put(
         Ok(()) => Ok(RowEdit::PutOperator(new)),
         Err(invalid) => Err(InvalidRecord::Operator(new.number, invalid).refusal(l10n)),
     }
+}
+
+/// Checks the number that an operator is to get, and returns the edit unless they have it already.
+pub(super) async fn renumber(
+    page: &StaffPage,
+    l10n: &Localizer,
+    operator: &NewOperator,
+    to: Option<OperatorNumber>,
+) -> Result<Option<RowEdit>, HttpError> {
+    let Some(to) = to.filter(|to| *to != operator.number) else { return Ok(None) };
+    let from = operator.number.clone();
+    let invalid = match rules::check_operator(&NewOperator { number: to.clone(), ..operator.clone() }) {
+        Err(invalid) => invalid,
+        Ok(()) if browse::operator(&page.reader, &to.0).await.map_err(failed)?.is_some() => {
+            InvalidRecord::Operator(from, validation_error!("new_number", "bad-number-taken", given = to))
+        }
+        Ok(()) => return Ok(Some(RowEdit::RenumberOperator { from, to })),
+    };
+    Err(invalid.refusal(l10n))
+}
+
+/// Proposes a number that nobody has or had.
+pub(super) async fn next_number(page: &StaffPage) -> Result<String, HttpError> {
+    let mut taken = BTreeSet::new();
+    for dataset in [OPERATORS, FORMER_OPERATORS] {
+        scan(&page.reader, dataset, |number, _: IgnoredAny| taken.extend([number])).await.map_err(failed)?;
+    }
+    Ok((1..=taken.len() + 1)
+        .map(|number| number.to_string())
+        .find(|number| !taken.contains(number))
+        .unwrap_or_default())
 }

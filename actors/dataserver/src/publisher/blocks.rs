@@ -171,6 +171,11 @@ impl Handle<WriteBlock> for CataloguePublisher {
             }
         };
 
+        // Those whom an undone import takes away again were a mistake, and never worked here.
+        if id.dataset == OPERATORS && !matches!(direction, EditDirection::Undo) {
+            let leaving = Vec::from_iter(edits.iter().filter(|edit| edit.after.is_none()).map(|edit| edit.key.clone()));
+            super::former_operators::keep(&transaction, &self.ports.clock, &leaving, None).await?;
+        }
         let written = write_edits(&transaction, id.dataset, edits).await?;
         // The entry with their count has the name of the file.
         let counts_new_items = id.dataset == ITEMS && edits.iter().any(|edit| edit.before.is_none());

@@ -52,6 +52,10 @@ pub enum RowEdit {
     },
     RemovePicture(ItemCode),
     PutOperator(NewOperator),
+    RenumberOperator {
+        from: OperatorNumber,
+        to: OperatorNumber,
+    },
     RemoveOperator(OperatorNumber),
     PutSettings(PutTillSettings),
     RemoveSettings(SettingsKey),
@@ -95,6 +99,7 @@ impl Handle<EditRow> for CataloguePublisher {
             }
             RowEdit::RemovePicture(code) => self.publish(ITEM_PICTURES, DatasetChange::Remove(vec![code.0])).await,
             RowEdit::PutOperator(operator) => self.handle(PutOperators { operators: vec![operator] }, scope).await,
+            RowEdit::RenumberOperator { from, to } => self.renumber(from, to).await,
             RowEdit::RemoveOperator(number) => self.handle(RemoveOperators { numbers: vec![number] }, scope).await,
             RowEdit::PutSettings(put) => self.handle(put, scope).await,
             RowEdit::RemoveSettings(key) => self.handle(RemoveTillSettings { key }, scope).await,

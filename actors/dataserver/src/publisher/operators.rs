@@ -4,13 +4,14 @@ use std::collections::{BTreeMap, HashMap};
 
 use domain::ids::OperatorNumber;
 use domain::validation_error;
-use link::datasets::encoded;
 use link::datasets::encoded::LiveDatasetRow;
+use link::datasets::read::by_keys;
+use link::datasets::{self, encoded};
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::{OPERATORS, Operator};
 use runtime::actor::{Handle, Scope};
 
-use super::{CataloguePublisher, DatasetChange, not_stored, require_at_most};
+use super::{CataloguePublisher, DatasetChange, former_operators, not_stored, require_at_most};
 use crate::invalid::InvalidRecord;
 use crate::requests::{
     NewOperator, OPERATORS_MAX, PublishError, PublishSummary, PutOperators, ROWS_MAX, RemoveOperators,
@@ -39,12 +40,41 @@ impl Handle<PutOperators> for CataloguePublisher {
 impl Handle<RemoveOperators> for CataloguePublisher {
     async fn handle(&mut self, message: RemoveOperators, _: &Scope<Self>) -> Result<PublishSummary, PublishError> {
         require_at_most(message.numbers.len(), ROWS_MAX)?;
-        self.publish(OPERATORS, DatasetChange::Remove(message.numbers.into_iter().map(|number| number.0).collect()))
-            .await
+        let numbers = Vec::from_iter(message.numbers.into_iter().map(|number| number.0));
+        let transaction = self.ports.database.begin().await?;
+        datasets::lock(&transaction, OPERATORS).await?;
+        former_operators::keep(&transaction, &self.ports.clock, &numbers, None).await?;
+        let written = self.write_logged(&transaction, OPERATORS, DatasetChange::Remove(numbers)).await?;
+        transaction.commit().await?;
+        Ok(self.committed(OPERATORS, written))
     }
 }
 
 impl CataloguePublisher {
+    /// Gives an operator a number that nobody has now. The PIN, the card and the history stay theirs.
+    pub(super) async fn renumber(
+        &mut self,
+        from: OperatorNumber,
+        to: OperatorNumber,
+    ) -> Result<PublishSummary, PublishError> {
+        let transaction = self.ports.database.begin().await?;
+        datasets::lock(&transaction, OPERATORS).await?;
+        let mut found: BTreeMap<String, Operator> = by_keys(&transaction, OPERATORS, [&*from.0, &*to.0]).await?;
+        let Some(operator) = found.remove(&from.0).filter(|_| found.is_empty()) else {
+            let taken = validation_error!("new_number", "bad-number-taken", given = to);
+            return Err(InvalidRecord::Operator(from, taken).into());
+        };
+
+        let numbers = vec![from.0];
+        former_operators::keep(&transaction, &self.ports.clock, &numbers, Some(&to)).await?;
+        let row = (to.0.clone(), to_body(&Operator { number: to, ..operator }));
+        let removed = self.write_logged(&transaction, OPERATORS, DatasetChange::Remove(numbers)).await?;
+        let added = self.write_logged(&transaction, OPERATORS, DatasetChange::Put(vec![row])).await?;
+        transaction.commit().await?;
+        self.committed(OPERATORS, removed);
+        Ok(self.committed(OPERATORS, added))
+    }
+
     /// Refuse `incoming` if it would give two operators the same card.
     async fn refuse_shared_cards(&self, incoming: &[Operator]) -> Result<(), PublishError> {
         let mut all: BTreeMap<OperatorNumber, Operator> = BTreeMap::new();

@@ -1,14 +1,12 @@
 //! One order: its customer, goods and history, and what can be done with it.
 
-use std::collections::BTreeMap;
-
 use actix_web::web::{Path, Query};
+use chrono::{DateTime, FixedOffset};
 use domain::customer_order::{CustomerOrder, CustomerOrderKind, CustomerOrderStatus, OrderEntry, OrderEntryKind};
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::validation_error;
-use link::datasets::read::by_keys;
-use messages::v1::catalogue::{OPERATORS, Operator};
+use program::staff::{Staff, WorkTime};
 use sea_orm::DbErr;
 use serde::Deserialize;
 use sheets::cell;
@@ -126,12 +124,13 @@ async fn draw(page: &OrdersPage, order: &CustomerOrder, flash: Flash) -> HttpRes
 async fn sections(page: &OrdersPage, order: &CustomerOrder) -> Result<Vec<Section>, DbErr> {
     let reader = &page.database.reader;
     let people = order.entries.iter().map(|entry| entry.who.as_str()).chain([order.placed_by.as_str()]);
-    let operators: BTreeMap<String, Operator> = by_keys(reader, OPERATORS, Vec::from_iter(people)).await?;
-    let name_of = |who: &str| operators.get(who).map_or_else(|| who.to_owned(), |operator| operator.name.clone());
+    let staff = Staff::with_numbers(reader, people).await?;
+    let name_of =
+        |who: &str, at: DateTime<FixedOffset>| staff.member(who, WorkTime::At(at.timestamp_millis())).name_or_number();
 
     let hold = holds::of_order(reader, order.id).await?;
     let mut sections = Vec::from_iter(hold.map(|hold| hold_section(page, order, &hold)));
-    sections.push(about_section(page, order, name_of(&order.placed_by)));
+    sections.push(about_section(page, order, name_of(&order.placed_by, order.placed_at)));
     sections.push(goods_section(page, order).await?);
     sections.push(history_section(page, order, name_of));
     Ok(sections)
@@ -217,7 +216,11 @@ async fn goods_section(page: &OrdersPage, order: &CustomerOrder) -> Result<Secti
     Ok(section)
 }
 
-fn history_section(page: &OrdersPage, order: &CustomerOrder, name_of: impl Fn(&str) -> String) -> Section {
+fn history_section(
+    page: &OrdersPage,
+    order: &CustomerOrder,
+    name_of: impl Fn(&str, DateTime<FixedOffset>) -> String,
+) -> Section {
     let l10n = &page.l10n;
     let paper = |entry: &&OrderEntry| match &entry.receipt {
         Some(number) if page.leads_to("/receipts") => {
@@ -230,7 +233,7 @@ fn history_section(page: &OrdersPage, order: &CustomerOrder, name_of: impl Fn(&s
         .text(label(l10n, "at"), |entry| l10n.moment(entry.at.naive_local()))
         .text(label(l10n, "entry"), |entry| l10n.word(stored_kind(entry)))
         .text(label(l10n, "paper"), paper)
-        .text(label(l10n, "who"), |entry| name_of(&entry.who))
+        .text(label(l10n, "who"), |entry| name_of(&entry.who, entry.at))
         .number(label(l10n, "deposit"), |entry| l10n.money(entry.change_of_deposit()));
 
     let mut section = Section::of(table.or(l10n.tr("order-history-none")));

@@ -145,6 +145,7 @@ tab-gift = Gift cards
 tab-budgets = Budgets
 done = Done.
 done-asked = Requested. It takes effect when it is allowed under “Approvals”.
+done-late = The payment is saved. Its day is closed, so it is booked on the first open day.
 
 ## Buttons
 button-add = Add
@@ -402,6 +403,8 @@ customer-more = More
 debts-title = Who owes what
 debts-customers = Customers on account
 debts-note = Each debt stands under the age of its purchases. A payment goes to the oldest ones.
+debts-closed = This day is closed. What came after the closing stands here on its own day, and in the books on the first open one.
+debts-late = Paid after the closing
 debts-none = No customer owed anything on this day.
 debts-day = At the end of
 debts-suppliers = What you owe suppliers
@@ -415,7 +418,6 @@ debt-pay = Debt paid by transfer
 debt-pay-button = Enter the payment
 debt-pay-note = Enter here what has reached your bank. A till takes cash and cards.
 debt-paid-on = Reached the bank on
-debt-paid-on-help = If that day is closed, the books take the payment on the first open day.
 refused-paid-on = Enter a day within the last year.
 field-credit-643 = Balance of the credit account
 field-credit-643-limit = Credit limit

@@ -1,5 +1,6 @@
 //! The forms of a customer's page, and what each of their buttons does.
 
+use chrono::NaiveDate;
 use domain::ids::OperatorNumber;
 use domain::money::Money;
 use domain::tender::Wallet;
@@ -207,7 +208,7 @@ pub(super) fn wallet_forms(l10n: &Localizer, view: &CustomerView, path: &str) ->
                     .hidden("wallet", wallet_key(debt.wallet, debt.asset))
                     .fields(vec![
                         sum().with(decimal(-debt.balance)),
-                        field("paid_on", "debt-paid-on", FieldKind::Day).optional().help(l10n.tr("debt-paid-on-help")),
+                        field("paid_on", "debt-paid-on", FieldKind::Day).optional(),
                     ]),
             );
         }
@@ -351,6 +352,12 @@ fn rename(root: &mut Root, owner: u64, sent: &Lenient<CustomerForm>, order: Date
         customer.birthday = if is_stamped(&sent.pairs) { born } else { born.or(customer.birthday) };
     })?;
     Ok(())
+}
+
+/// Tells whether the form has booked a payment on a day up to `closed_until`.
+pub(super) fn is_paid_by(sent: &CustomerForm, order: DateOrder, closed_until: Option<NaiveDate>) -> bool {
+    let paid_on = sent.paid_on.as_deref().and_then(|typed| sheets::cell::date(typed, order).ok());
+    sent.action == CustomerAction::PayDebt && paid_on.is_some_and(|day| Some(day) <= closed_until)
 }
 
 fn past_day(typed: &str, order: DateOrder, now: InputTime) -> Result<Day, ChangeError> {

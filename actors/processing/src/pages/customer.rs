@@ -264,6 +264,8 @@ pub(super) async fn change(
     let l10n = page.l10n;
 
     let notation = Notation::of(&page.site.directory());
+    let closed_until = program::books::closed_until(&page.log.reader).await.map_err(HttpError::internal)?;
+    let is_late = changes::is_paid_by(&form, notation.date_order, closed_until);
     let changed = ask(&page, ids, move |root, now| {
         let customer = root.customer(number).ok_or_else(|| no_such_customer(&l10n))?;
         if let Some(stale) = changes::stale(&l10n, notation, customer, &form) {
@@ -283,6 +285,7 @@ pub(super) async fn change(
                 after["requested"] = log::form(&sent);
             }
             log::write(&page, &number.to_string(), &before, &after, redo).await;
+            let word = if is_late && word == "saved" { "late" } else { word };
             return Ok(redirect(&format!("{}?done={word}", customer_path(number))));
         }
         Ok(FormOutcome::Stale(stale)) => stale,

@@ -3,7 +3,9 @@
 use actix_web::web::Query;
 use chrono::NaiveDate;
 use db::QueryExt;
+use domain::books::BookAccount;
 use domain::money::Money;
+use program::books;
 use schemars::JsonSchema;
 use sea_orm::{DbErr, FromQueryResult};
 use serde::{Deserialize, Serialize};
@@ -126,9 +128,12 @@ pub(super) async fn page(page: DebtsPage, query: Query<Lenient<CustomerDebtsQuer
         return file;
     }
 
+    let reader = &page.log.reader;
+    let is_closed = books::closed_until(reader).await.map_err(HttpError::internal)? >= Some(day);
+    let late = books::late_change(reader, BookAccount::Customers, day).await.map_err(HttpError::internal)?;
     let link = |row: usize| debtors.get(row).map(|debtor| customer_path(debtor.owner));
     let mut section = Section::new(l10n.tr("debts-customers"))
-        .note(l10n.tr("debts-note"))
+        .note(l10n.tr(if is_closed { "debts-closed" } else { "debts-note" }))
         .table(l10n, &table, &l10n.tr("debts-none"), link)
         .totals(l10n, &table)
         .files(&with_query(PATH, [("day", day.to_string().as_str())]));
@@ -137,10 +142,11 @@ pub(super) async fn page(page: DebtsPage, query: Query<Lenient<CustomerDebtsQuer
     section.links.extend(page.link("debts-suppliers", "/stock/debts".to_owned()));
 
     let sum = |of: fn(&Debtor) -> Money| page.amount(debtors.iter().map(of).sum::<Money>());
-    let figures = vec![
+    let mut figures = vec![
         KeyFigure::new(l10n.tr("debts-total"), sum(|debtor| debtor.owed)),
         KeyFigure::new(l10n.tr("debts-old"), sum(|debtor| debtor.owed - debtor.by_age[0])),
     ];
+    figures.extend((!late.is_zero()).then(|| KeyFigure::new(l10n.tr("debts-late"), page.amount(-late))));
     page.render_sheet(
         &l10n.tr("debts-title"),
         PATH,

@@ -5,7 +5,7 @@ use std::fmt::Write;
 
 use db::{Executor, QueryExt, RawSql, SelectExt};
 use domain::barcode::in_store::InStoreRules;
-use domain::ids::OperatorNumber;
+use domain::ids::{OperatorNumber, StoreId};
 use domain::item::variant::{VARIANTS_MAX, sort_variants};
 use domain::search::{SearchText, fold, is_hyphen};
 use domain::text::word_form;
@@ -119,6 +119,19 @@ impl Catalogue {
     pub async fn operator(&self, number: &OperatorNumber) -> Result<Option<Operator>, DbErr> {
         let select = db::sql("SELECT body FROM operator WHERE number = $1", [number.0.as_str().into()]);
         select.fetch_value::<Vec<u8>>(self.reader()).await?.as_deref().map(decode).transpose()
+    }
+
+    /// Lists by name those who may sign on in `store`, or returns `None` if they are more than `limit`.
+    pub async fn staff_of(&self, store: &StoreId, limit: usize) -> Result<Option<Vec<Operator>>, DbErr> {
+        let mut staff = Vec::new();
+        for body in db::sql("SELECT body FROM operator", []).fetch_column::<Vec<u8>>(self.reader()).await? {
+            staff.extend(Some(decode::<Operator>(&body)?).filter(|operator| operator.works_in(store)));
+            if staff.len() > limit {
+                return Ok(None);
+            }
+        }
+        staff.sort_by_cached_key(|operator| fold(&operator.name));
+        Ok(Some(staff))
     }
 
     /// Finds the operator with this card. Staff lists are short, so a full scan is fine.

@@ -28,6 +28,8 @@ pub struct TileIndex {
     pub groups: BTreeMap<String, TileGroup>,
     /// It holds the version of each picture, by the code of its item.
     pub pictures: Arc<HashMap<String, u64>>,
+    pub has_buy_back: bool,
+    pub has_cyrillic: bool,
 }
 
 #[derive(Debug, Default)]
@@ -59,6 +61,8 @@ impl TileGroup {
 
 impl TileIndex {
     fn add(&mut self, item: Item) {
+        self.has_cyrillic |= item.name.contains(|letter| ('\u{400}'..='\u{4ff}').contains(&letter));
+        self.has_buy_back |= item.buy_back;
         let code = item.variant_of.clone().map_or_else(|| item.code.clone(), ItemCode);
         let is_packaged = !item.unit.is_weight() && !item.barcodes.is_empty();
         let name = item.base_name.as_ref().unwrap_or(&item.name).to_lowercase();
@@ -134,7 +138,7 @@ impl Catalogue {
         let select = db::sql("SELECT key, version FROM item_picture", []);
         let pictures = select.fetch_rows::<PictureVersion>(self.reader()).await?.into_iter();
         let pictures = Arc::new(pictures.map(|row| (row.key, row.version.unsigned_abs())).collect());
-        let mut index = TileIndex { groups: BTreeMap::new(), pictures };
+        let mut index = TileIndex { pictures, ..TileIndex::default() };
         let select = format!("SELECT id, body FROM item WHERE id > $1 ORDER BY id LIMIT {PAGE_ROWS}");
         let mut after_id = 0_i64;
         loop {

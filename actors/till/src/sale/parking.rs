@@ -177,6 +177,7 @@ async fn open_recalled(
     let operator = till_state.signed_on()?.number.clone();
     let mut opening = till_state.opening(ReceiptKind::Sale, operator, None)?;
     opening.recalled = Some(parked.uid);
+    opening.is_retendered = parked.is_retendered;
     if parked.lines.iter().any(|line| line.of_line.is_some() && !line.voided) {
         opening.price_vat = parked.price_vat();
         opening.vat_rounding = VatRounding::Line;

@@ -288,6 +288,7 @@ fn a_parked_correction_keeps_its_discounts_prices_and_vat() {
                 assert_eq!(counter.view().await.due, sale.total, "{price_vat:?}");
             }
             let again = closed(counter.give(pay(Card, &sale.total.to_string())).await);
+            assert!(again.is_retendered, "the head office must see that it was cash before");
             assert_eq!((again.lines, again.vat), (sale.lines, sale.vat), "{price_vat:?}");
             agree(&shop, counter).await;
         });

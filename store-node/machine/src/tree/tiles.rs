@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use cashier::touch::tiles::{TileBoard, TileRequest, TileSource, TileTab};
+use cashier::touch::tiles::{StaffTile, TileBoard, TileRequest, TileSource, TileTab};
 use domain::ids::{ItemCode, StoreId};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
@@ -15,6 +15,8 @@ use till::catalogue::{Catalogue, TileGroup, TileIndex};
 /// A small catalogue is indexed within this time. With a large one the favourites come first, and the groups later.
 const INDEX_PATIENCE: Duration = Duration::from_millis(200);
 const SHOWCASE_MAX: usize = 12;
+/// Beyond this, keying a number is quicker than finding a name.
+const STAFF_MAX: usize = 40;
 
 #[derive(Clone)]
 pub(super) struct CatalogueTiles {
@@ -62,7 +64,9 @@ impl CatalogueTiles {
         let quick_keys = self.catalogue.section::<QuickKeys>(&self.store);
         let favourites = Vec::from_iter(quick_keys.keys.iter().map(|key| key.item.clone()));
         let tabs = tabs(&index, &favourites, &request);
-        let tab = tabs.iter().find(|tab| tab.group == request.group).or(tabs.first());
+        let size = |tab: &&TileTab| Some(index.groups.get(tab.group.as_ref()?)?.codes().count());
+        let largest = if request.is_for_customer { tabs.first() } else { tabs.iter().rev().max_by_key(size) };
+        let tab = tabs.iter().find(|tab| tab.group == request.group).or(largest);
         let group = tab.and_then(|tab| tab.group.clone());
         let shown = group.as_ref().and_then(|name| index.groups.get(name));
 
@@ -83,6 +87,8 @@ impl CatalogueTiles {
         // Many countries forbid advertising these.
         showcase.retain(|item| item.min_age.is_none() && item.open_price.is_none());
 
+        let staff =
+            if request.wants_staff { self.catalogue.staff_of(&self.store, STAFF_MAX).await? } else { Some(Vec::new()) };
         Ok(TileBoard {
             tabs,
             group,
@@ -90,7 +96,10 @@ impl CatalogueTiles {
             is_cut: shown.is_some_and(|shown| shown.is_cut) && !request.is_for_customer,
             showcase,
             pictures: index.pictures.clone(),
-            all_groups: index.groups.keys().filter(|name| !name.is_empty()).cloned().collect(),
+            has_buy_back: index.has_buy_back,
+            has_cyrillic: index.has_cyrillic,
+            is_staff_cut: staff.is_none(),
+            staff: staff.into_iter().flatten().map(|it| StaffTile { number: it.number, name: it.name }).collect(),
         })
     }
 

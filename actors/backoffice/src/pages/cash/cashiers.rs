@@ -7,6 +7,7 @@ use chrono::{Days, NaiveDate};
 use domain::country::Country;
 use domain::money::Money;
 use domain::word::from_word;
+use program::staff::WorkTime;
 use serde::Deserialize;
 use web::address::with_query;
 use web::body::FormBody;
@@ -21,7 +22,7 @@ use web::report::ReportArguments;
 use web::rights::ViewSales;
 use web::table::{Cell, TableOf};
 
-use super::{CashPage, CashState, CashierNames, PATH as CASH};
+use super::{CashPage, CashState, PATH as CASH, read_staff};
 use crate::cashier_actions::{self, LossAction, StandingOut};
 use crate::pages::query::link;
 use crate::pages::{drill, reports};
@@ -61,7 +62,7 @@ fn size(page: &CashPage, day: &StandingOut) -> String {
 
 pub(super) async fn inbox_entries(page: &CashPage) -> Result<Vec<InboxEntry>, HttpError> {
     let found = read(page, page.principal.stores.only()).await?;
-    let names = CashierNames::read(page, found.iter().map(|day| day.operator.as_str()).collect()).await?;
+    let staff = read_staff(page, found.iter().map(|day| day.operator.as_str()).collect()).await?;
     let mut by_cashier: BTreeMap<(&str, &str), Vec<&StandingOut>> = BTreeMap::new();
     for day in &found {
         by_cashier.entry((&day.store, &day.operator)).or_default().push(day);
@@ -75,7 +76,7 @@ pub(super) async fn inbox_entries(page: &CashPage) -> Result<Vec<InboxEntry>, Ht
         InboxEntry {
             tone: StatusTone::Warning,
             icon: "cash",
-            title: format!("{}: {what}", names.of(operator)),
+            title: format!("{}: {what}", staff.member(operator, WorkTime::On(days[0].business_day)).name_or_number()),
             place: dotted(&[page.site.directory().store_name(store), &page.l10n.day(days[0].business_day)]),
             advice: page.tr("actions-advice"),
             action: Some(PageLink::new(
@@ -99,6 +100,7 @@ fn documents_of(day: &StandingOut) -> String {
             return link(&reports::path("audit"), &arguments, None);
         }
         Some(CardsShort) => return link(&reports::path("four_way"), &arguments, None),
+        Some(FloatShort) => return link(&reports::path("shifts"), &arguments, None),
         Some(Parked) => "parked",
         Some(Cancelled) => "cancelled",
         Some(Voided) => "with_voids",
@@ -122,7 +124,7 @@ pub(super) async fn page(page: Page<ViewSales, CashState>, chosen: Query<Lenient
     page.principal.require_store(&chosen.store)?;
     let mut days = read(page, Some(vec![&chosen.store])).await?;
     days.retain(|day| day.operator == chosen.operator);
-    let names = CashierNames::read(page, [chosen.operator.as_str()].into()).await?;
+    let staff = read_staff(page, vec![&chosen.operator]).await?;
     let table = TableOf::new(l10n.tr("actions-standing-out"), &days)
         .text(l10n.tr("column-day"), |day| l10n.day(day.business_day))
         .text(l10n.tr("cash-what"), |day| Cell::link(action_name(page, day), documents_of(day)))
@@ -139,7 +141,11 @@ pub(super) async fn page(page: Page<ViewSales, CashState>, chosen: Query<Lenient
         let form = Form::post("", PATH, vec![button("seen", l10n.tr("actions-seen"))]);
         section.forms.push(form.hidden("store", &chosen.store).hidden("operator", &chosen.operator));
     }
-    let title = dotted(&[names.of(&chosen.operator), page.site.directory().store_name(&chosen.store)]);
+    let time = days.first().map_or(WorkTime::Now, |newest| WorkTime::On(newest.business_day));
+    let title = dotted(&[
+        &staff.member(&chosen.operator, time).name_or_number(),
+        page.site.directory().store_name(&chosen.store),
+    ]);
     page.render_sheet(&title, CASH, &PageLayout { sections: vec![section], ..PageLayout::default() })
 }
 

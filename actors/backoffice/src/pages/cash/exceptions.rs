@@ -6,6 +6,7 @@ use chrono::Days;
 use db::QueryExt;
 use domain::money::Money;
 use domain::word::from_word;
+use program::staff::{StaffMember, WorkTime};
 use sea_orm::FromQueryResult;
 use web::components::PageLink;
 use web::http_error::HttpError;
@@ -13,7 +14,7 @@ use web::report::{ReportArguments, percent};
 use web::table::{Cell, TableOf};
 
 use super::overview::TableCard;
-use super::{CashPage, CashierNames};
+use super::{CashPage, read_staff};
 use crate::cashier_actions::LossAction;
 use crate::pages::query::link;
 use crate::pages::reports;
@@ -25,6 +26,7 @@ const COLUMNS: [&str; 5] =
 
 #[derive(FromQueryResult)]
 struct SumRow {
+    business_day: chrono::NaiveDate,
     operator: String,
     /// It is empty for the cashier's net sales.
     action: String,
@@ -59,7 +61,7 @@ fn column_of(action: LossAction) -> Option<usize> {
         Discounted => Some(2),
         Parked => Some(3),
         PaidOut => Some(4),
-        BoughtEmpties | CorrectedToCard | CardByHand | AnonymousCredit | VouchedForWay | CardsShort
+        BoughtEmpties | CorrectedToCard | CardByHand | AnonymousCredit | VouchedForWay | CardsShort | FloatShort
         | PickupWithoutReason | OpenedDrawer | Reprinted => None,
     }
 }
@@ -68,13 +70,15 @@ fn column_of(action: LossAction) -> Option<usize> {
 pub(super) async fn read(page: &CashPage, store: &str) -> Result<Option<TableCard>, HttpError> {
     let today = page.clock.of_store(store).today();
     let first = today - EARLIER_DAYS;
-    let select = "SELECT operator, action, times, amount FROM cashier_action WHERE business_day >= $1 AND store = $2 \
-                  UNION ALL SELECT operator, '', 0, COALESCE(net_sales, 0) FROM sales_cashier \
+    let select = "SELECT business_day, operator, action, times, amount FROM cashier_action WHERE business_day >= $1 AND store = $2 \
+                  UNION ALL SELECT business_day, operator, '', 0, COALESCE(net_sales, 0) FROM sales_cashier \
                   WHERE business_day >= $1 AND store = $2";
     let sums = db::sql(select, [first.into(), store.into()]).fetch_rows::<SumRow>(&page.database.reader).await;
-    let mut by_cashier: BTreeMap<String, CashierRow> = BTreeMap::new();
-    for SumRow { operator, action, times, amount } in sums.map_err(HttpError::internal)? {
-        let row = by_cashier.entry(operator).or_default();
+    let sums = sums.map_err(HttpError::internal)?;
+    let staff = read_staff(page, sums.iter().map(|row| row.operator.as_str()).collect()).await?;
+    let mut by_cashier: BTreeMap<StaffMember, CashierRow> = BTreeMap::new();
+    for SumRow { business_day, operator, action, times, amount } in sums {
+        let row = by_cashier.entry(staff.member(&operator, WorkTime::On(business_day))).or_default();
         if action.is_empty() {
             row.net_sales += Money::from_minor(amount);
         } else if let Some(column) = from_word(&action).and_then(column_of) {
@@ -90,14 +94,13 @@ pub(super) async fn read(page: &CashPage, store: &str) -> Result<Option<TableCar
     rows.truncate(CASHIERS_MAX);
 
     let l10n = &page.l10n;
-    let names = CashierNames::read(page, rows.iter().map(|(operator, _)| operator.as_str()).collect()).await?;
     let cell = |sum: ColumnSum| match sum.times {
         ..=0 => Cell::text("–"),
         times => Cell::text(page.amount(sum.amount)).note(format!("× {}", l10n.count(times))),
     };
     let share = |row: &CashierRow| percent(row.total().minor(), row.net_sales.minor()).map(|share| l10n.percent(share));
     let mut table = TableOf::new(l10n.tr("exceptions-title"), rows)
-        .text(l10n.tr("column-cashier"), |(operator, _)| names.of(operator).to_owned())
+        .text(l10n.tr("column-cashier"), |(person, _)| (*person).clone().name_or_number())
         .number(l10n.tr("column-net-sales"), |(_, row)| page.amount(row.net_sales));
     for (place, title) in COLUMNS.into_iter().enumerate() {
         table = table.number(l10n.tr(title), |(_, row)| cell(row.columns[place]));

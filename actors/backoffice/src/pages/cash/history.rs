@@ -5,6 +5,7 @@ use chrono::{Days, NaiveDate};
 use domain::money::Money;
 use domain::word::word_of;
 use migrations::trade::cash_entry::{Column, Entity};
+use program::staff::WorkTime;
 use runtime::clock::DAY_MS;
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder};
 use serde::Deserialize;
@@ -21,7 +22,7 @@ use web::table::{Cell, TableOf};
 
 use super::entry_form::{category_name, dialog_address, entry_name};
 use super::{
-    CashPage, CashState, CashierNames, HISTORY, PATH, find_entry, inbox, over_or_short, require_store, till_name,
+    CashPage, CashState, HISTORY, PATH, find_entry, inbox, over_or_short, read_staff, require_store, till_name,
     void_entry,
 };
 use crate::cash::drawers::{self, TillPaidOut};
@@ -96,9 +97,12 @@ async fn safe_section(page: &CashPage, store: &str, lines: &[SafeLine]) -> Resul
     let l10n = &page.l10n;
     let clock = page.clock.of_store(store);
     let of_tills = lines.iter().filter(|line| line.till.is_some());
-    let names = CashierNames::read(page, of_tills.map(|line| line.who.as_str()).collect()).await?;
+    let staff = read_staff(page, of_tills.map(|line| line.who.as_str()).collect()).await?;
     let who = |line: &SafeLine| match line.till {
-        Some(till) => dotted(&[&till_name(page, store, till), names.of(&line.who)]),
+        Some(till) => dotted(&[
+            &till_name(page, store, till),
+            &staff.member(&line.who, WorkTime::At(line.at_ms)).name_or_number(),
+        ]),
         None => line.who.clone(),
     };
     let change = |line: &SafeLine| match line.change {

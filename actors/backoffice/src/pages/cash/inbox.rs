@@ -5,6 +5,7 @@ use std::rc::Rc;
 use db::filter::SqlFilter;
 use domain::money::Money;
 use migrations::trade::cash_entry::Column;
+use program::staff::WorkTime;
 use runtime::clock::DAY_MS;
 use sea_orm::sea_query::{Expr, ExprTrait};
 use sea_orm::{ColumnTrait, QueryFilter};
@@ -14,7 +15,7 @@ use web::http_error::HttpError;
 use web::rights::ViewSales;
 
 use super::entry_form::dialog_address;
-use super::{CashPage, CashierNames, over_or_short, till_name};
+use super::{CashPage, over_or_short, read_staff, till_name};
 use crate::cash::entries::{self, CashEntry, CashEntryKind};
 use crate::cash::{self, drawers};
 use crate::rights::KeepCash;
@@ -65,18 +66,19 @@ pub(super) async fn drawer_entries(
     recent.and("closed_ms > ?", page.clock.now_ms() - OPEN_MS);
     recent.among("store", stores);
     let found = drawers::unexplained(&page.database.reader, recent, limit).await.map_err(HttpError::internal)?;
-    let names = CashierNames::read(page, found.iter().map(|drawer| drawer.operator.as_str()).collect()).await?;
+    let staff = read_staff(page, found.iter().map(|drawer| drawer.operator.as_str()).collect()).await?;
     let directory = page.site.directory();
     let entry = |drawer: &drawers::UnexplainedDrawer| {
         let till = till_name(page, &drawer.store, drawer.till);
         let result = over_or_short(page, Money::from_minor(drawer.over_short));
         let moment = page.l10n.time(drawer.closed_ms, &page.clock.of_store(&drawer.store));
+        let cashier = staff.member(&drawer.operator, WorkTime::At(drawer.closed_ms)).name_or_number();
         let dialog = dialog_address(&drawer.store, CashEntryKind::Explanation, &drawer.key());
         InboxEntry {
             tone: StatusTone::Warning,
             icon: "cash",
             title: page.l10n.tr_with("cash-drawer-differs", [("till", till.into()), ("result", result.into())]),
-            place: dotted(&[directory.store_name(&drawer.store), names.of(&drawer.operator), &moment]),
+            place: dotted(&[directory.store_name(&drawer.store), &cashier, &moment]),
             advice: page.tr("cash-drawer-advice"),
             action: page.may(KeepCash).then(|| PageLink::new(page.tr("cash-title-explanation"), dialog)),
         }

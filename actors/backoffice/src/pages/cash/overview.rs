@@ -6,6 +6,7 @@ use actix_web::web::Query;
 use askama::Template;
 use chrono::{Days, NaiveDate};
 use domain::money::Money;
+use program::staff::{Staff, WorkTime};
 use runtime::clock::{Clock, DAY_MS};
 use web::components::{FigureRow, KeyFigure, PageLink, StatusBadge, StatusTone, dotted, icon};
 use web::contributions::InboxEntry;
@@ -20,8 +21,7 @@ use web::texts::Localizer;
 
 use super::entry_form::{EntryChoice, EntryDialog, dialog_address, entry_name};
 use super::{
-    CashPage, CashState, CashierNames, HISTORY, PATH, address, exceptions, inbox, over_or_short, require_store,
-    till_name,
+    CashPage, CashState, HISTORY, PATH, address, exceptions, inbox, over_or_short, read_staff, require_store, till_name,
 };
 use crate::books;
 use crate::cash::drawers::{self, Drawer, is_overdue};
@@ -115,7 +115,7 @@ pub(super) async fn render(page: &CashPage, choice: &EntryChoice, mut form: Form
         page,
         store,
         clock: page.clock.of_store(store),
-        names: CashierNames::read(page, book.drawers.iter().map(|drawer| drawer.operator.as_str()).collect()).await?,
+        staff: read_staff(page, book.drawers.iter().map(|drawer| drawer.operator.as_str()).collect()).await?,
         limit: inbox::difference_max(page).await?,
         in_transit: in_transit.map_err(HttpError::internal)?,
         floats_waiting: drawers::floats_waiting(reader, store).await.map_err(HttpError::internal)?,
@@ -176,7 +176,7 @@ struct CashView<'a> {
     book: SafeBook,
     floats_waiting: Money,
     in_transit: Vec<CashEntry>,
-    names: CashierNames,
+    staff: Staff,
     limit: Money,
 }
 
@@ -248,7 +248,8 @@ impl CashView<'_> {
     }
 
     fn drawer_name(&self, drawer: &Drawer) -> String {
-        dotted(&[&till_name(self.page, self.store, drawer.till), self.names.of(&drawer.operator)])
+        let cashier = self.staff.member(&drawer.operator, WorkTime::At(drawer.opened_ms));
+        dotted(&[&till_name(self.page, self.store, drawer.till), &cashier.name_or_number()])
     }
 
     fn drawer_rows(&self) -> Vec<DrawerRow> {
@@ -303,7 +304,7 @@ impl CashView<'_> {
             true => self.page.l10n.tr_with(key, [("amount", self.page.amount(amount).into())]),
             false => String::new(),
         };
-        let lacking = sentence("cash-float-lacking", -drawer.float_from_safe());
+        let lacking = sentence("cash-float-lacking", drawer.float_short());
         dotted(&[&lacking, &handover.reason, &sentence("cash-float-left", handover.float_left)])
     }
 

@@ -198,8 +198,11 @@ impl ScreenSession {
             product = pages.draw(view, now, &touch.board.pictures);
         }
         let scene = self.screen.scene(view);
-        let request =
-            TileRequest { group: self.screen.touch.group.clone(), is_for_customer: self.screen.serves_customer() };
+        let request = TileRequest {
+            group: self.screen.touch.group.clone(),
+            is_for_customer: self.screen.serves_customer(),
+            wants_staff: self.screen.stage(view) == crate::screen::ScreenStage::SignOn,
+        };
         touch.load_tiles(request);
         let texts = self.texts.at(&view.place).for_touch();
         let state = PageSource { screen: &self.screen, view, texts, board: &touch.board, product: &product, now, busy };

@@ -29,6 +29,14 @@ impl Screen {
             // The supervisor's decision may have ended the wait even though the command failed.
             self.overlay.page = ScreenPage::Base;
         }
+        if matches!(
+            (command, &failure),
+            (TillCommand::CloseShift { .. }, CommandFailure::Till(TillError::Refused { .. }))
+        ) && self.overlay.closing_behind.is_some()
+            && view.asks.is_none()
+        {
+            self.overlay.return_to_closing();
+        }
         if needs_another_tender(view, command, &failure) && !self.scripted {
             self.overlay.page = ScreenPage::Payment;
         }

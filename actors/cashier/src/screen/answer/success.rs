@@ -1,6 +1,7 @@
 //! Shows the result of a command that has succeeded: the next page, a notice or a report.
 
 use domain::receipt::ReceiptKind;
+use messages::v1::receipt::Receipt;
 use messages::v1::till::{CountedCash, TerminalNotice, TillCommand, TillReply};
 use messages::v1::view::TillView;
 use tui::tap::ReceiptDelivery;
@@ -14,6 +15,10 @@ impl Screen {
     pub(super) fn on_success(&mut self, view: &TillView, command: &TillCommand, reply: TillReply) {
         self.prompt.forget_command();
         self.waiting_reason = None;
+        if self.overlay.closing_behind.is_some() && *command == TillCommand::Decline {
+            self.overlay.return_to_closing();
+        }
+        self.overlay.closing_behind = None;
 
         if std::mem::take(&mut self.by_hand) {
             self.overlay.clear_refusals();
@@ -251,7 +256,16 @@ impl CashierOverlay {
         let mut receipts = reply.receipts.unwrap_or_default();
         if purpose == ListPurpose::CorrectTender {
             let returned = Vec::from_iter(receipts.iter().filter_map(|receipt| receipt.of));
+            // The refund of a deposit names its order, and no receipt.
+            let refunds = Vec::from_iter(
+                receipts.iter().filter(|it| it.is_retendered && it.kind == ReceiptKind::Return).cloned(),
+            );
+            let order_of = |receipt: &Receipt| receipt.order.as_ref().map(|order| (order.id, order.amount));
+            let is_corrected = |deposit: &Receipt| {
+                refunds.iter().any(|refund| refund.sequence > deposit.sequence && order_of(refund) == order_of(deposit))
+            };
             receipts.retain(|receipt| receipt.kind == ReceiptKind::Sale && !returned.contains(&receipt.uid));
+            receipts.retain(|receipt| !(receipt.moves_deposit() && is_corrected(receipt)));
         }
         if receipts.is_empty() {
             self.refuse("nothing_to_print", None);

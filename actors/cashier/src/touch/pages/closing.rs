@@ -52,6 +52,8 @@ struct ClosingSide {
     floats: Vec<TouchButton>,
     bag: TouchButton,
     message: Option<TouchMessage>,
+    /// A small screen may have scrolled these out of sight.
+    warnings: Vec<String>,
     note: String,
     go: TouchButton,
 }
@@ -158,6 +160,9 @@ pub(super) fn side(source: &PageSource<'_>, closing: &ShiftClosing, message: Opt
     floats.extend(amounts.into_iter().map(|amount| choice(source.price(amount), amount)));
     floats.push(source.button("closing-other-float", &key_tap("f")).class("choice tall"));
 
+    let cards = card_panel(source, closing).and_then(|panel| panel.verdict).filter(|verdict| verdict.tone != "is-good");
+    let cards = cards.map(|verdict| format!("{}: {}", texts.tr("field-cards"), verdict.text));
+    let over_limit = closing.is_over_limit(&source.screen.shop.cash).then(|| texts.tr("closing-over-limit"));
     let bag = if handover.bag.is_empty() { texts.tr("closing-bag") } else { handover.bag.clone() };
     let cannot_print = view.printer.as_ref().is_some_and(|printer| printer.light.reason.is_some());
     html(&ClosingSide {
@@ -167,6 +172,7 @@ pub(super) fn side(source: &PageSource<'_>, closing: &ShiftClosing, message: Opt
         floats,
         bag: TouchButton::new(bag, &key_tap("b")).icon("bag").class("btn tall"),
         message,
+        warnings: cards.into_iter().chain(over_limit).collect(),
         note: texts.tr(if cannot_print { "paper-close" } else { "ask-close-what" }),
         go: source.button("tap-close-shift", &key_tap("z")).class("go plain"),
     })

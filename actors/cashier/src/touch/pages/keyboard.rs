@@ -7,7 +7,7 @@ use web::texts::Language;
 use super::{PageSource, TouchButton};
 use crate::screen::DialogFieldKind;
 
-const LATIN: [&str; 4] = ["1234567890", "qwertyuiop", "asdfghjkl@", "zxcvbnm-_."];
+const LATIN: [&str; 4] = ["1234567890", "qwertyuiop", "asdfghjkl'", "zxcvbnm-_&@."];
 const RUSSIAN: [&str; 3] = ["йцукенгшщзхъ", "фывапролджэё", "ячсмитьбю-."];
 const UKRAINIAN: [&str; 3] = ["йцукенгшщзхї", "фівапролджєґ", "ячсмитьбю-’"];
 
@@ -87,14 +87,18 @@ impl TouchKeyboard {
             Vec::from_iter(letters.chars().map(|letter| key(&letter.to_string())))
         };
         let mut rows = Vec::from_iter(letters.iter().map(row));
-        rows.push(vec![
+        let mut last = vec![
             switch(if is_capital { "a" } else { "A" }, shifted),
             switch("123", KeyboardLayer::Digits),
             other,
             source.button("tap-space", &ScreenTap::Type(" ".to_owned())).class("space"),
             key("+"),
             erase(source),
-        ]);
+        ];
+        if language == Language::En && matches!(layer, KeyboardLayer::Latin { .. }) && !source.board.has_cyrillic {
+            last.remove(2);
+        }
+        rows.push(last);
         TouchKeyboard { label: source.texts.tr("tap-keyboard"), is_keypad: false, rows }
     }
 }

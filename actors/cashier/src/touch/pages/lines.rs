@@ -83,7 +83,7 @@ fn shown_line(source: &PageSource<'_>, repeats: &[&ReceiptLine]) -> ShownLine {
         saving: saving.is_positive().then(|| source.price(saving)),
         sum: source.price(sum),
         picture: source.picture(&line.code.0),
-        tint: source.tint(line.group.as_deref()),
+        tint: super::tint_of(line.group.as_deref()),
         awaits_age: view.age_check.as_ref().is_some_and(|check| check.lines.contains(&line.line)),
     }
 }

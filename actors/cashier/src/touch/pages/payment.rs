@@ -3,6 +3,7 @@
 use askama::Template;
 use domain::dish::DishRole;
 use domain::money::Money;
+use domain::reason::ReasonKind;
 use domain::receipt::ReceiptKind;
 use domain::rounding::share;
 use domain::tender::{TenderKind, Wallet};
@@ -210,7 +211,10 @@ struct PaymentSide {
 }
 
 fn deliveries(source: &PageSource<'_>) -> Vec<TouchButton> {
+    let trouble = source.view.printer.as_ref().and_then(|printer| printer.light.reason.as_ref());
+    let has_printer = trouble.is_none_or(|reason| reason.kind != ReasonKind::NoneHere);
     let chosen = match source.screen.touch.delivery {
+        ReceiptDelivery::Print | ReceiptDelivery::None if !has_printer => ReceiptDelivery::None,
         ReceiptDelivery::Print if source.view.counter.is_paperless => ReceiptDelivery::None,
         // The till has restarted, and is going to print.
         ReceiptDelivery::None if !source.view.counter.is_paperless => ReceiptDelivery::Print,
@@ -219,11 +223,9 @@ fn deliveries(source: &PageSource<'_>) -> Vec<TouchButton> {
     let choice = |key, icon, delivery| {
         source.button(key, &ScreenTap::Receipt(delivery)).icon(icon).class("choice tall").current_if(chosen == delivery)
     };
-    let mut choices = vec![
-        choice("tap-print", "printer", ReceiptDelivery::Print),
-        choice("tap-mail", "mail", ReceiptDelivery::Mail),
-        choice("tap-qr", "scan", ReceiptDelivery::QrCode),
-    ];
+    let mut choices = Vec::from_iter(has_printer.then(|| choice("tap-print", "printer", ReceiptDelivery::Print)));
+    choices
+        .extend([choice("tap-mail", "mail", ReceiptDelivery::Mail), choice("tap-qr", "scan", ReceiptDelivery::QrCode)]);
     // A fiscal device with paper of its own always prints.
     if source.view.printer.is_some() {
         choices.push(choice("tap-no-receipt", "none", ReceiptDelivery::None));

@@ -62,7 +62,7 @@ impl TileGrid {
         let tabs = board.tabs.iter().map(|tab| GroupTab {
             tap: tap_json(&ScreenTap::Group(tab.group.clone())),
             label: group_label(texts, tab.group.as_deref()),
-            tint: tab.group.as_deref().map(|group| source.tint(Some(group))),
+            tint: tab.group.as_deref().map(|group| super::tint_of(Some(group))),
             is_current: tab.group == board.group,
         });
         let note = match board.items.is_empty() {
@@ -94,7 +94,7 @@ fn tile(source: &PageSource<'_>, item: &Item) -> GoodsTile {
         price: if item.open_price.is_some() { String::new() } else { source.price(item.price) },
         note,
         picture: source.picture(&item.code.0),
-        tint: source.tint(item.group.as_deref()),
+        tint: super::tint_of(item.group.as_deref()),
         count: piece_count(view.lines.iter().filter(|line| line.code == item.code)),
     }
 }
@@ -189,7 +189,7 @@ impl CustomerHead {
             let key = if customer.online { "tap-points" } else { "tap-points-stale" };
             let points = left.map(|left| texts.tr_with(key, [("points", left.into())]));
             head.note = Vec::from_iter(points.into_iter().chain(money_balances(customer, texts))).join(" · ");
-            head.initials = customer.name.split_whitespace().filter_map(|word| word.chars().next()).take(2).collect();
+            head.initials = super::initials(&customer.name);
             if !customer.name.is_empty() {
                 head.name.clone_from(&customer.name);
             }

@@ -11,9 +11,7 @@ use super::button::tap_json;
 use super::keyboard::TouchKeyboard;
 use super::sale::{QuantityStepper, TileGrid};
 use super::{PageSource, TouchButton, TouchMessage, capitalised, icon, outcome, sheet_buttons};
-use crate::screen::{
-    CashierMenu, Confirmation, DialogFieldKind, FormDialog, ReturnDialog, ScreenPage, ScreenStage, SearchDialog,
-};
+use crate::screen::{CashierMenu, DialogFieldKind, FormDialog, ReturnDialog, ScreenPage, ScreenStage, SearchDialog};
 
 /// A question has no more rows than this; anything longer is a sheet.
 const QUESTION_ROWS_MAX: usize = 6;
@@ -69,10 +67,6 @@ pub(super) enum SheetRow {
     Buttons {
         label: String,
         buttons: Vec<TouchButton>,
-    },
-    Link {
-        address: &'static str,
-        label: String,
     },
     Tiles(Box<TileGrid>),
     /// It is markup that the till has drawn itself.
@@ -143,7 +137,6 @@ pub(super) fn of_cashier(source: &PageSource<'_>, model: &ViewModel) -> Option<T
         (ScreenStage::Menu, ScreenPage::Menu { menu, .. }) => self::menu(source, dialog, *menu),
         (ScreenStage::Search, ScreenPage::Search(search)) => self::search(source, dialog, search),
         (ScreenStage::Back, ScreenPage::Back(chosen)) if chosen.refund.is_none() => take_back(source, dialog, chosen),
-        (ScreenStage::Count, _) | (_, ScreenPage::Ask(Confirmation::CloseShift(_))) => return None,
         (ScreenStage::Back | ScreenStage::Ask, _) => {
             // Buttons stand for the keys that these dialogs list.
             let rows = dialog.rows.iter().filter(|row| !matches!(row, DialogRow::Pair { .. })).cloned().collect();
@@ -176,20 +169,11 @@ fn menu(source: &PageSource<'_>, dialog: &Dialog, menu: CashierMenu) -> TouchShe
             right.clear();
         }
     }
-    match menu {
-        CashierMenu::Discounts => {
-            let line = source.screen.current_line(source.view);
-            let of_line = line.map(|line| percent_steps(source, line.name.clone(), Some(line.line)));
-            let of_receipt = percent_steps(source, source.texts.tr("tap-whole-receipt"), None);
-            sheet.rows.splice(0..0, of_line.into_iter().chain([of_receipt]));
-        }
-        CashierMenu::Cashier => {
-            sheet.rows.extend(sheet_buttons::further_actions(source));
-            if source.screen.kiosk.is_none() {
-                sheet.rows.push(SheetRow::Link { address: "display", label: source.texts.tr("role-display") });
-            }
-        }
-        _ => {}
+    if menu == CashierMenu::Discounts {
+        let line = source.screen.current_line(source.view);
+        let of_line = line.map(|line| percent_steps(source, line.name.clone(), Some(line.line)));
+        let of_receipt = percent_steps(source, source.texts.tr("tap-whole-receipt"), None);
+        sheet.rows.splice(0..0, of_line.into_iter().chain([of_receipt]));
     }
     sheet
 }

@@ -2,37 +2,15 @@
 
 use domain::tender::TenderKind;
 use messages::v1::till::TillPrompt;
-use messages::v1::view::TillMode;
 use tui::tap::ScreenTap;
 
-use super::button::{action_tap, key_tap, tap_json};
-use super::sheet::SheetRow;
+use super::button::key_tap;
 use super::{PageSource, TouchButton, capitalised};
 use crate::actions::CashierAction;
 use crate::model::figures::tender_key;
 use crate::screen::{
     Confirmation, InfoDialog, ReturnDialog, ScreenPage, ScreenStage, corrected_tenders, may_park_payment,
 };
-
-/// The terminal has keys for these, and so no rows in its menu.
-const FURTHER_ACTIONS: [(CashierAction, &str); 6] = [
-    (CashierAction::Orders, "menu-orders"),
-    (CashierAction::CheckStock, "menu-stock"),
-    (CashierAction::Buyer, "form-buyer"),
-    (CashierAction::Mail, "form-mail"),
-    (CashierAction::Drawer, "form-drawer"),
-    (CashierAction::Repeat, "tap-repeat"),
-];
-
-pub(super) fn further_actions(source: &PageSource<'_>) -> Vec<SheetRow> {
-    let row = |(action, key): (CashierAction, &str)| SheetRow::Choice {
-        tap: tap_json(&action_tap(action, "")),
-        left: source.texts.tr(key),
-        right: String::new(),
-    };
-    let may_sell = matches!(source.view.mode, TillMode::Selling | TillMode::Paying) && !source.view.shift_expired;
-    if may_sell { FURTHER_ACTIONS.map(row).into() } else { Vec::new() }
-}
 
 pub(super) fn of_stage(source: &PageSource<'_>, stage: ScreenStage) -> Vec<TouchButton> {
     let PageSource { screen, view, .. } = source;
@@ -46,8 +24,6 @@ pub(super) fn of_stage(source: &PageSource<'_>, stage: ScreenStage) -> Vec<Touch
     match (stage, &screen.overlay.page) {
         _ if screen.help.is_some() => vec![close()],
         (ScreenStage::Stopped, _) => Vec::new(),
-        (ScreenStage::SignOn, _) if view.mode == TillMode::Locked => vec![key("tap-other-operator", "Up"), next()],
-        (ScreenStage::SignOn, _) => vec![next()],
         (ScreenStage::Form, _) => vec![back(), next()],
 
         (ScreenStage::Asking, _) => match screen.prompt.asking.as_ref().map(|asking| &asking.ask) {

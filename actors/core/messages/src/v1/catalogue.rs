@@ -1,5 +1,6 @@
 //! Datasets: what a till must know to sell. State, not events: the newest row of a key is the truth.
 
+use chrono::NaiveDate;
 pub use domain::barcode::in_store::LabelKind as BarcodeKind;
 use domain::barcode::in_store::{BadRule, InStoreRule};
 use domain::ids::{OperatorNumber, StoreId};
@@ -26,8 +27,11 @@ pub const DATASETS: [&str; 8] =
 pub const MENUS: &str = "menus";
 /// The receipts that somebody has moved to another business day. Only servers have it.
 pub const DAY_CORRECTIONS: &str = "day_corrections";
+/// The key is an operator's number, and the body lists the [`FormerOperator`]s who had it, the earliest first. Only
+/// servers have it.
+pub const FORMER_OPERATORS: &str = "former_operators";
 /// The head office gives these to store servers: [`DATASETS`], and those that go no further.
-pub const SERVER_DATASETS: [&str; 10] = [
+pub const SERVER_DATASETS: [&str; 11] = [
     BUSINESS,
     OPERATORS,
     TILL_SETTINGS,
@@ -37,6 +41,7 @@ pub const SERVER_DATASETS: [&str; 10] = [
     ITEMS,
     MENUS,
     DAY_CORRECTIONS,
+    FORMER_OPERATORS,
     ITEM_PICTURES,
 ];
 
@@ -88,6 +93,19 @@ pub struct Operator {
     /// A Russian fiscal receipt gives the cashier's INN, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tax_number: Option<String>,
+}
+
+/// Somebody who had an operator's number, and was archived or given another.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FormerOperator {
+    pub name: String,
+    pub role: OperatorRole,
+    pub stores: Vec<StoreId>,
+    /// It is in Unix milliseconds.
+    pub until_ms: i64,
+    pub last_day: NaiveDate,
+    /// The person has worked on with this number.
+    pub next_number: Option<OperatorNumber>,
 }
 
 impl Operator {

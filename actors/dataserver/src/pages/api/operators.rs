@@ -26,7 +26,12 @@ pub(super) fn routes() -> [GuardedRoute; 4] {
         put(OPERATOR, right, save, "Add or change a person.").documented(|operation| {
             operation.note("A PIN, card, INN or list of stores that is left out stays as it is.")
         }),
-        delete(OPERATOR, right, remove, "Remove a person."),
+        delete(
+            OPERATOR,
+            right,
+            remove,
+            "Archive a person. Their receipts keep their name, also when somebody else gets the number.",
+        ),
     ];
     routes.map(GuardedRoute::for_stores)
 }
@@ -90,6 +95,10 @@ struct OperatorBody {
     #[serde(default)]
     #[schemars(with = "String")]
     tax_number: Option<String>,
+    /// The person signs on with this from now on. Their history follows.
+    #[serde(default)]
+    #[schemars(with = "String")]
+    new_number: Option<OperatorNumber>,
 }
 
 async fn publish(page: &StaffPage, version: RowVersion, edit: RowEdit) -> JsonResult<PublishSummary> {
@@ -106,11 +115,14 @@ async fn save(
     _: NoQuery,
 ) -> JsonResult<PublishSummary> {
     let staff::OperatorLookup { stored, version } = staff::find(&page, &number).await?;
-    let OperatorBody { name, pin, role, card, stores, tax_number } = body.into_inner();
+    let OperatorBody { name, pin, role, card, stores, tax_number, new_number } = body.into_inner();
     let number = OperatorNumber(number.into_inner());
     let operator = NewOperator { number, name, pin, role, card, stores, tax_number };
+    let renumbering = staff::renumber(&page, &english(), &operator, new_number).await?;
     let edit = staff::put(&page, &english(), operator, stored.as_ref())?;
-    publish(&page, version, edit).await
+    let saved = publish(&page, version, edit).await?;
+    let Some(renumbering) = renumbering else { return Ok(saved) };
+    Ok(JsonResponse::ok(&page.change.edit(&english(), &page.principal, None, renumbering).await?))
 }
 
 async fn remove(page: StaffPage, number: Path<String>, _: NoQuery) -> JsonResult<PublishSummary> {
