@@ -7,6 +7,7 @@ mod console;
 mod counting;
 mod crawl;
 mod feature_reports;
+mod finding_receipts;
 mod forms;
 mod interface;
 mod items;

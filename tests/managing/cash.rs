@@ -121,6 +121,10 @@ fn a_float_that_stays_in_the_drawer_is_not_in_the_safe() {
         assert_eq!(short.unwrap()["amount"], "100.00");
         let page = owner.page(PAGE).await;
         assert!(page.contains("In drawers</dt><dd>900.00") && page.contains("Opened with 100.00 less"), "{page}");
+        enter(&owner, "explanation", &[("about", "1/1"), ("amount", "2300"), ("note", "Miscounted")]).await.unwrap();
+        assert_eq!(safe(&owner).await["balance"], "7300.00", "a recount is of the bag");
+        let summary = owner.page("/money?from=2026-06-01&to=2026-06-30").await;
+        assert!(summary.split_once("Cash over and short").unwrap().1.contains("100.00"), "{summary}");
         shop.close().await;
     });
 }

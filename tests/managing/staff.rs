@@ -2,6 +2,7 @@
 
 use reqwest::Method;
 use sandbox::in_system;
+use sandbox::management::between;
 use sandbox::shop::Shop;
 use sandbox::visitor::Visitor;
 use serde_json::{Value, json};
@@ -47,6 +48,8 @@ fn receipts_and_reports_follow_people_and_not_their_numbers() {
         assert_eq!(sales(&owner, "sales?by=cashier&", "cashier").await, ["20 Maria 349.00"]);
         assert!(owner.page("/tills/people").await.contains("Bring back"));
 
+        let tom = [("is_new", "true"), ("number", "20"), ("name", "Tom"), ("role", "cashier"), ("pin", "2468")];
+        assert!(owner.post(PERSON, &tom).await.unwrap_err().contains("Somebody else had the number 20"));
         put(&owner, "20", "Tom", Value::Null).await;
         sell(&mut shop, 3, "20", 2).await;
         let owner = shop.visitor("admin").await;
@@ -60,8 +63,26 @@ fn receipts_and_reports_follow_people_and_not_their_numbers() {
         let first = owner.page("/receipts/S1/1/1").await;
         assert!(first.contains("Maria (20)") && !first.contains("Tom"), "{first}");
         assert!(owner.page("/receipts/S1/1/2").await.contains("Tom Lee (21)"));
-        let found = owner.page("/receipts?from=2026-06-01&to=2026-06-30&cashier=tom").await;
-        assert_eq!(["/1/1\"", "/1/2\"", "/1/3\""].map(|end| found.contains(end)), [false, true, true], "{found}");
+        let searches =
+            [("tom", [false, true, true]), ("21", [false, true, true]), ("20+(2026-06-02)", [true, false, false])];
+        for (cashier, expected) in searches {
+            let found = owner.page(&format!("/receipts?from=2026-06-01&to=2026-06-30&cashier={cashier}")).await;
+            assert_eq!(["/1/1\"", "/1/2\"", "/1/3\""].map(|end| found.contains(end)), expected, "{cashier}");
+        }
+
+        let people = owner.page("/tills/people").await;
+        let was = format!("{}/20", between(&people, "left=", "\""));
+        let maria = [
+            ("is_new", "true"),
+            ("number", "22"),
+            ("name", "Maria"),
+            ("role", "cashier"),
+            ("pin", "2468"),
+            ("was", &was),
+        ];
+        owner.submit(PERSON, &maria).await;
+        assert_eq!(sales(&owner, "sales?by=cashier&", "cashier").await, ["21 Tom Lee 2094.00", "22 Maria 349.00"]);
+        assert!(!owner.page("/tills/people").await.contains("Bring back"));
 
         let taken = [("number", "21"), ("name", "Tom Lee"), ("role", "cashier"), ("new_number", "1")];
         assert!(owner.post(PERSON, &taken).await.unwrap_err().contains("somebody else has the number 1"));

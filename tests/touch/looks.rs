@@ -78,6 +78,8 @@ fn every_kind_of_touch_page_is_accessible_and_fits() {
             inspection.check(&page("the payment"), ".tenders").await;
             inspection.tablet.tap(".quick .btn:last-child").await;
             inspection.check(&page("the change"), ".ask .figure").await;
+            inspection.tablet.tap(".bar nav button:nth-child(3)").await;
+            inspection.check(&page("the receipts"), ".found [aria-current]").await;
             inspection.tablet.tap(".bar nav button:last-child").await;
             inspection.check(&page("the menu"), ".task").await;
             inspection.tablet.press(["4".to_owned()]).await;

@@ -181,13 +181,13 @@ fn empties_are_counted_a_proposal_is_replaced_and_the_change_outlasts_a_dead_fis
             .run(r#"{"do":"item","code":"77","name":"Empty bottle","price":"10.00","vat":"22","buy_back":true}"#)
             .await;
         let tablet = shop.tablet(ScreenRole::Till).await;
-        tablet.tap_all(&["Returns", "Take back empty bottles"]).await;
+        tablet.tap_all(&["Receipts", "Other returns", "Take back empty bottles"]).await;
         tablet.fill_in(&["3*77"]).await;
         tablet.shows("Add what the customer buys. To pay out only").await;
         tablet.browser.holds("document.querySelector('.go').disabled").await;
         tablet.tap_all(&["Cancel sale", "Yes"]).await;
         tablet.shows("is cancelled").await;
-        tablet.tap_all(&["Returns", "Without a receipt"]).await;
+        tablet.tap_all(&["Receipts", "Other returns", "Without a receipt"]).await;
         tablet.shows("Refund 0.00").await;
         tablet.tap("Keypad").await;
         tablet.key_in("3").await;

@@ -129,7 +129,8 @@ fn actions_of_receipt(receipt: &Receipt) -> Vec<(LossAction, Money)> {
     match receipt.kind {
         ReceiptKind::Sale if receipt.is_retendered => {
             let is_unproven = |it: &ReceiptTender| it.tender != TenderKind::Cash && it.proof.is_none();
-            actions.push((LossAction::CorrectedToCard, paid(is_unproven)));
+            // One that was parked has counted for whoever took the cash out.
+            actions.extend(receipt.recalled.is_none().then(|| (LossAction::CorrectedToCard, paid(is_unproven))));
         }
         ReceiptKind::Sale => {
             let parts = receipt.lines.iter().filter(|line| !line.voided).flat_map(|line| &line.off);
@@ -224,6 +225,9 @@ impl ActionBatch {
             StoredReceiptKind::Sale | StoredReceiptKind::Return => actions_of_receipt(receipt),
             StoredReceiptKind::Cancelled if !is_still_owed(receipt) => {
                 vec![(LossAction::Cancelled, receipt.total), (LossAction::Voided, voided(receipt))]
+            }
+            StoredReceiptKind::Parked if receipt.is_retendered && receipt.recalled.is_none() => {
+                vec![(LossAction::CorrectedToCard, receipt.total)]
             }
             StoredReceiptKind::Cancelled | StoredReceiptKind::Parked => Vec::new(),
         };

@@ -29,6 +29,8 @@ pub enum CashierAction {
     PercentOff,
     Repeat,
     Park,
+    /// Search the store's receipts.
+    Receipts,
     Return,
     /// Take back empty bottles and the like.
     BuyBack,
@@ -133,6 +135,7 @@ pub const ALL: &[ActionDefinition] = &[
     define(CashierAction::Repeat, "repeat", Sale, &["F6"], &["RI", "ЕЩЁ", "ЕЩЕ", "ЩЕ"], "key-repeat"),
     define(CashierAction::Park, "park", Sale, &["F7"], &["SU", "RC", "ОТЛ", "ВІД"], "key-park"),
     define(CashierAction::Return, "return", Sale, &["F8"], &["RF", "ВЗ", "ПВ"], "key-return"),
+    define(CashierAction::Receipts, "receipts", Sale, &["Ctrl+F"], &[], "key-receipts"),
     define(CashierAction::BuyBack, "buy_back", Sale, &["Ctrl+B"], &[], "key-buy-back"),
     define(CashierAction::Orders, "orders", Sale, &["F11", "Ctrl+K"], &[], "key-orders"),
     define(CashierAction::CheckStock, "check_stock", Sale, &["Ctrl+N"], &[], "key-stock"),

@@ -19,6 +19,7 @@ mod overlay;
 mod page;
 mod payment;
 mod prompt_dialog;
+mod receipts;
 mod return_dialog;
 mod run;
 mod sale;
@@ -66,6 +67,8 @@ pub(crate) use page::{Confirmation, ScreenPage};
 pub use page::{InfoDialog, Notice};
 pub(crate) use payment::exact_amount;
 pub use prompt_dialog::PromptDialog;
+pub use receipts::ReceiptsDialog;
+pub(crate) use receipts::{RECEIPT_SCOPES, ReceiptAction};
 pub use return_dialog::ReturnDialog;
 pub use search::{FOUND_MAX, SearchDialog};
 pub use stage::ScreenStage;
@@ -287,6 +290,7 @@ impl Screen {
             ScreenStage::List => self.key_on_list(view, key),
             ScreenStage::Back => self.key_on_return(key),
             ScreenStage::Search => self.key_on_search(key),
+            ScreenStage::Receipts => self.key_on_receipts(view, key),
             ScreenStage::Count => self.key_on_count(key),
             ScreenStage::QuickKeys => self.key_on_quick_keys(key),
             ScreenStage::Report => self.key_on_report(key),
@@ -330,6 +334,7 @@ impl Screen {
             ScreenStage::Asking => return self.scan_on_prompt(data),
             ScreenStage::Form => return self.scan_on_form(data),
             ScreenStage::Back => return self.scan_on_return(data),
+            ScreenStage::Receipts => return self.send_scanned(TillCommand::FindSale { text: data }),
             ScreenStage::Sale => {}
             // A new item changes the total, so clear the typed amount.
             ScreenStage::Payment { begun: false } => self.entry.clear(),

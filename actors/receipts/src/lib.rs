@@ -10,6 +10,7 @@ mod query;
 pub mod rights;
 mod search;
 mod tables;
+mod till_search;
 mod view;
 mod z_report;
 
@@ -19,7 +20,7 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use link::datasets::read::by_keys;
-use link::requests::MailReceiptRpc;
+use link::requests::{MailReceiptRpc, SearchReceiptsRpc};
 use messages::v1::receipt::Receipt;
 use messages::v1::settings::{ReceiptText, SettingsSection as _, TILL_SETTINGS};
 use program::directory::DirectoryCache;
@@ -104,6 +105,7 @@ pub fn register(context: &mut NodeContext) -> Registration {
         directory: context.directory.clone(),
         mailer: context.mailer.clone(),
     };
+    context.requests.route::<SearchReceiptsRpc>(state.clone());
     if state.mailer.has_queue() {
         context.requests.route::<MailReceiptRpc>(state.clone());
     }

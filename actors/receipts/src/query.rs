@@ -13,7 +13,7 @@ use domain::word::from_word;
 use domain::{require, validation_error};
 use link::datasets::read::{by_keys, items_with_barcode, scan};
 use messages::v1::catalogue::{FORMER_OPERATORS, FormerOperator, ITEMS, OPERATORS, Operator};
-use program::staff::{Staff, WorkTime};
+use program::staff::{Staff, StaffMember, WorkTime};
 use sea_orm::{DatabaseConnection, DbErr};
 use serde::Deserialize;
 use sheets::cell::{self, DateOrder};
@@ -144,27 +144,31 @@ fn whole_hour(hour: u32) -> Option<RangeInclusive<NaiveTime>> {
     Some(NaiveTime::from_hms_opt(hour, 0, 0)?..=NaiveTime::from_hms_opt(hour, 59, 59)?)
 }
 
-/// `typed` is a cashier's number, a part of a name, or "Anna (1)" as the list writes it.
+/// `typed` is a cashier's number, a part of a name, "Anna (1)" as the list writes it, or "1 (2026-06-30)" as reports do.
 async fn cashier_tenures(db: &DatabaseConnection, typed: &str) -> Result<CashierTenures, DbErr> {
-    let mut tenures = CashierTenures::from([(typed.to_owned(), vec![i64::MIN..=i64::MAX])]);
-    if typed.bytes().all(|byte| byte.is_ascii_digit()) {
-        return Ok(tenures);
-    }
     let listed = typed.strip_suffix(')').and_then(|rest| rest.rsplit_once('('));
     let listed = listed.filter(|(_, number)| number.parse::<u64>().is_ok());
-    let name = SearchText::new(listed.map_or(typed, |(name, _)| name));
-    let mut numbers = Vec::new();
-    scan(db, OPERATORS, |number, operator: Operator| numbers.extend(name.matches(&operator.name).then_some(number)))
-        .await?;
+    let is_number = typed.bytes().all(|byte| byte.is_ascii_digit());
+    let name = Some(SearchText::new(listed.map_or(typed, |(name, _)| name))).filter(|_| !is_number);
+    let mut numbers = vec![typed.to_owned()];
     scan(db, FORMER_OPERATORS, |number, _: Vec<FormerOperator>| numbers.push(number)).await?;
+    if let Some(name) = &name {
+        let keep = |number, operator: Operator| numbers.extend(name.matches(&operator.name).then_some(number));
+        scan(db, OPERATORS, keep).await?;
+    }
 
     let staff = Staff::with_numbers(db, Vec::from_iter(numbers.iter().map(String::as_str))).await?;
+    let holder = staff.member(typed, WorkTime::Now);
+    let is_meant = |person: StaffMember| {
+        let is_named = name.as_ref().is_some_and(|name| name.matches(&person.name));
+        person == holder
+            || person.key() == typed
+            || (is_named && listed.is_none_or(|(_, number)| person.number == number))
+    };
+    let mut tenures = CashierTenures::new();
     for number in numbers {
         let mut times = staff.tenures(&number);
-        times.retain(|time| {
-            let person = staff.member(&number, WorkTime::At(*time.end()));
-            name.matches(&person.name) && listed.is_none_or(|(_, listed)| person.number == listed)
-        });
+        times.retain(|time| is_meant(staff.member(&number, WorkTime::At(*time.end()))));
         if !times.is_empty() {
             tenures.insert(number, times);
         }

@@ -11,6 +11,7 @@ use crate::counter::terminal::pending_request;
 use crate::dialogue::PromptAnswers;
 use crate::mailing::mail_receipt;
 use crate::participants::receipt_hooks::ReceiptHook;
+use crate::receipt_search;
 use crate::returns::exchange::cancel_exchange;
 use crate::returns::finding::find_sale;
 use crate::returns::{choose_next, pick};
@@ -241,6 +242,9 @@ impl Till {
             }
             Do::OpenDrawer { reason } => open_drawer(till_state, devices, reason).await,
             Do::ListReceipts => list_receipts(till_state).await,
+            Do::SearchReceipts { text, scope } => Box::pin(receipt_search::search(till_state, text, scope)).await,
+            Do::PrintCopy { of } => Box::pin(self.print_copy(of)).await,
+            Do::PrintGiftReceipt { of } => Box::pin(self.print_gift_receipt(of)).await,
             Do::Reprint { sequence } => devices.reprint(till_state, sequence).await,
             Do::MailReceipt { sequence, to } => mail_receipt(till_state, sequence, to).await,
             Do::Paper { is_wanted } => {

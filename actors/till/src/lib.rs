@@ -37,6 +37,7 @@ mod orders;
 mod participants;
 mod payment;
 mod prompting;
+mod receipt_search;
 mod remote;
 mod returns;
 mod sale;

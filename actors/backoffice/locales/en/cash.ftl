@@ -119,4 +119,5 @@ exceptions-parked = Left parked
 exceptions-share = Of sales
 cash-cards-differ = Cards: { $difference }
 cash-float-left = { $amount } left in the drawer
+cash-count-bag = { $left } stayed in the drawer. Enter only what went to the safe, which should be { $bag }.
 cash-float-lacking = Opened with { $amount } less than was left

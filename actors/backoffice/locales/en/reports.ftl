@@ -172,5 +172,6 @@ word-paid-gift-cards = Gift cards spent
 word-paid-prepaid = From prepaid accounts
 word-paid-deposits = Deposits used
 word-paid-customers = On account
+word-paid-anonymous-credit = On credit, no customer
 word-paid-points = Points
 word-paid-exchange = Exchanged goods

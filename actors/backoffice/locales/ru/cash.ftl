@@ -112,4 +112,5 @@ exceptions-parked = Осталось отложено
 exceptions-share = От продаж
 cash-cards-differ = Карты: { $difference }
 cash-float-left = В ящике оставлено { $amount }
+cash-count-bag = { $left } осталось в ящике. Введите только то, что сдано в сейф: должно быть { $bag }.
 cash-float-lacking = Открыта с суммой на { $amount } меньше оставленной

@@ -172,5 +172,6 @@ word-paid-gift-cards = Подарочными картами
 word-paid-prepaid = С предоплаченных счетов
 word-paid-deposits = Зачтены авансы
 word-paid-customers = В долг
+word-paid-anonymous-credit = В долг, без покупателя
 word-paid-points = Баллами
 word-paid-exchange = Обменом товара

@@ -112,4 +112,5 @@ exceptions-parked = Лишилося відкладено
 exceptions-share = Від продажів
 cash-cards-differ = Картки: { $difference }
 cash-float-left = У скриньці залишено { $amount }
+cash-count-bag = { $left } залишилося в скриньці. Введіть лише те, що здано до сейфа: має бути { $bag }.
 cash-float-lacking = Відкрита із сумою, на { $amount } меншою за залишену

@@ -172,5 +172,6 @@ word-paid-gift-cards = Подарунковими картками
 word-paid-prepaid = З передплачених рахунків
 word-paid-deposits = Зараховано аванси
 word-paid-customers = У борг
+word-paid-anonymous-credit = У борг, без покупця
 word-paid-points = Балами
 word-paid-exchange = Обміном товару

@@ -85,7 +85,7 @@ pub(crate) struct DrawerClosing {
 }
 
 impl DrawerClosing {
-    pub(super) fn to_safe(&self) -> Money {
+    pub(crate) fn to_safe(&self) -> Money {
         self.counted - self.handover.float_left
     }
 }
@@ -194,7 +194,8 @@ pub(crate) fn was_counted(row: &shift::Model) -> bool {
 fn closing_of(row: &shift::Model, explanation: Option<CashEntry>) -> Option<DrawerClosing> {
     let at_ms = row.closed_ms?;
     let explanation = explanation.filter(|entry| entry.at_ms >= at_ms - CLOCKS_DIFFER_MS);
-    let recounted = explanation.as_ref().and_then(|entry| entry.amount);
+    // The next shift has counted what stayed in the drawer, so the office counts only what went to the safe.
+    let recounted = explanation.as_ref().and_then(|entry| entry.amount).map(|in_bag| in_bag + float_left_by(row));
     let closed = row.closing.as_deref().and_then(|body| from_body::<ShiftClosed>(body).ok());
     Some(DrawerClosing {
         at_ms,

@@ -85,7 +85,7 @@ impl CashEntryKind {
 pub(crate) struct NewCashEntry {
     pub(crate) store: String,
     pub(crate) kind: CashEntryKind,
-    /// An explanation may lack it, and an expense has that of its paid-out.
+    /// An explanation may lack it, and leaves out a float that stayed in the drawer. An expense has that of its paid-out.
     #[serde(default)]
     pub(crate) amount: Option<Money>,
     /// It is by the store's clock, as in "2027-01-31T18:30", and at most 31 days ago. The default is now.

@@ -51,6 +51,7 @@ pub(super) fn dialog(
         (ScreenStage::List, ScreenPage::List(list)) => Some(lists::list(list, view, texts)),
         (ScreenStage::Back, ScreenPage::Back(dialog)) => Some(lists::return_lines(dialog, texts)),
         (ScreenStage::Search, ScreenPage::Search(search)) => Some(lists::search(search, texts)),
+        (ScreenStage::Receipts, ScreenPage::Receipts(dialog)) => Some(lists::receipts(dialog, texts)),
         (ScreenStage::QuickKeys, _) => Some(lists::quick_keys(screen, texts)),
         (ScreenStage::Count, ScreenPage::Count(count)) => Some(reports::count(count, texts)),
         (ScreenStage::Report, ScreenPage::Report { report, from }) => Some(reports::report(report, *from, texts, now)),

@@ -318,3 +318,17 @@ fn discount(view: &TillView, texts: &ScreenTexts) -> String {
 fn labelled(texts: &ScreenTexts, key: &str, amount: Money) -> String {
     format!("{} {}", texts.tr(key), texts.money(amount))
 }
+
+/// A return's is below zero.
+pub(crate) fn signed_total(receipt: &Receipt) -> Money {
+    if receipt.kind == ReceiptKind::Return { -receipt.total } else { receipt.total }
+}
+
+/// Names the first goods of a receipt, each once.
+pub(crate) fn item_names(receipt: &Receipt) -> String {
+    const NAMES_MAX: usize = 4;
+    let mut names = Vec::from_iter(receipt.lines.iter().filter(|line| !line.voided).map(|line| line.name.as_str()));
+    names.dedup();
+    names.truncate(NAMES_MAX);
+    names.join(", ")
+}

@@ -10,7 +10,8 @@ use messages::v1::stock::ItemStock;
 use messages::v1::till::{ItemShown, OpenCheck, PriceExplanation, Printout, TillCommand};
 
 use super::{
-    CashierMenu, CountDialog, FormDialog, ListDialog, ReturnDialog, SearchDialog, ShiftClosing, UnusualNumber,
+    CashierMenu, CountDialog, FormDialog, ListDialog, ReceiptsDialog, ReturnDialog, SearchDialog, ShiftClosing,
+    UnusualNumber,
 };
 
 /// A success message, cleared by the next key. The first field is the key of its text.
@@ -105,6 +106,7 @@ pub(crate) enum ScreenPage {
     List(ListDialog),
     Back(Box<ReturnDialog>),
     Search(SearchDialog),
+    Receipts(ReceiptsDialog),
     Count(CountDialog),
     QuickKeys,
     Report {

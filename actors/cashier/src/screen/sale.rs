@@ -147,6 +147,7 @@ impl Screen {
             CashierAction::CloseShift => self.open_closing_count(view),
             CashierAction::Count => self.open(ScreenPage::Count(CountDialog::new(false, &self.shop.cash))),
             CashierAction::Reprint => self.list_receipts(ListPurpose::Print),
+            CashierAction::Receipts => self.open_receipts(),
             CashierAction::Journal => self.list_receipts(ListPurpose::Read),
             CashierAction::Buyer => {
                 self.open_form(FormKind::Buyer { is_on_payment: self.overlay.page == ScreenPage::Payment })

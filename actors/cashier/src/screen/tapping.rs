@@ -12,7 +12,10 @@ use tui::tap::{KeyboardLayer, ReceiptDelivery, ScreenTap, SeenTap};
 
 use super::scene::SceneCounter;
 use super::typing::TypingState;
-use super::{CashierMenu, CashierOverlay, DialogFieldKind, FormDialog, HandoverField, Screen, ScreenPage, ScreenStage};
+use super::{
+    CashierMenu, CashierOverlay, DialogFieldKind, FormDialog, HandoverField, RECEIPT_SCOPES, Screen, ScreenPage,
+    ScreenStage,
+};
 use crate::actions::{self, ActionScope, CashierAction};
 use crate::shop::CommandWord;
 
@@ -92,6 +95,9 @@ impl Screen {
             ScreenTap::Amount(amount) if matches!(stage, ScreenStage::Payment { .. }) => self.entry.set(&amount),
             ScreenTap::Amount(amount) => return self.overlay.set_handover(HandoverField::FloatLeft, &amount),
             ScreenTap::Reason(reason) => return self.overlay.set_handover(HandoverField::Reason, &reason),
+            ScreenTap::Field(scope) if stage == ScreenStage::Receipts => {
+                return self.change_receipt_search(|dialog| dialog.scope = scope.min(RECEIPT_SCOPES.len() - 1));
+            }
             ScreenTap::Field(place) => self.focus_field(view, place),
             ScreenTap::Operator(number) if stage == ScreenStage::SignOn => self.choose_operator(&number),
             ScreenTap::Group(group) => self.touch.group = group,
@@ -241,6 +247,11 @@ impl Screen {
             }
             (ScreenStage::Menu, ScreenPage::Menu { at, .. }) => *at = row,
             (ScreenStage::List, ScreenPage::List(list)) => list.at = row,
+            (ScreenStage::Receipts, ScreenPage::Receipts(dialog)) => {
+                dialog.at = row.min(dialog.found.len().saturating_sub(1));
+                self.touch.keyboard = None;
+                return None;
+            }
             (ScreenStage::Ask | ScreenStage::Report, _) => {
                 return if self.overlay.choose_retendered(row) { None } else { self.correct_cause(row) };
             }

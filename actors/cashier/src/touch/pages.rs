@@ -12,6 +12,7 @@ mod more;
 mod outcome;
 mod payment;
 mod product;
+mod receipts;
 mod sale;
 mod sheet;
 mod sheet_buttons;
@@ -32,7 +33,7 @@ use super::hub::TouchFrame;
 use super::tiles::TileBoard;
 use crate::actions::CashierAction;
 use crate::model::view_model;
-use crate::screen::{CashierMenu, CountDialog, Screen, ScreenPage, ScreenStage, ShiftClosing};
+use crate::screen::{CashierMenu, CountDialog, ReceiptsDialog, Screen, ScreenPage, ScreenStage, ShiftClosing};
 use crate::texts::ScreenTexts;
 use bar::TopBar;
 
@@ -151,6 +152,7 @@ struct TillScreenPage {
 enum OwnPage<'a> {
     SignOn,
     More,
+    Receipts(&'a ReceiptsDialog),
     Count(&'a CountDialog),
     Closing(&'a ShiftClosing),
 }
@@ -161,6 +163,7 @@ impl<'a> OwnPage<'a> {
         match (stage, &overlay.page) {
             (ScreenStage::SignOn, _) => Some(OwnPage::SignOn),
             (ScreenStage::Menu, ScreenPage::Menu { menu: CashierMenu::Cashier, .. }) => Some(OwnPage::More),
+            (ScreenStage::Receipts, ScreenPage::Receipts(dialog)) => Some(OwnPage::Receipts(dialog)),
             (ScreenStage::Count, ScreenPage::Count(dialog)) => Some(OwnPage::Count(dialog)),
             (ScreenStage::Ask | ScreenStage::Form, _) => overlay.closing().map(OwnPage::Closing),
             _ => None,
@@ -201,6 +204,7 @@ fn till_page(source: &PageSource<'_>) -> String {
         banners: training.into_iter().chain(source.product.banners.clone()).chain(model.banner.clone()).collect(),
         work: match (own_page, page) {
             (Some(OwnPage::SignOn), _) => sign_on::work(source, &model),
+            (Some(OwnPage::Receipts(dialog)), _) => receipts::work(source, dialog),
             (Some(OwnPage::More), _) => more::work(source),
             (Some(OwnPage::Count(dialog)), _) => count::work(source, dialog),
             (Some(OwnPage::Closing(check)), _) => closing::work(source, check),
@@ -211,6 +215,7 @@ fn till_page(source: &PageSource<'_>) -> String {
         sheet: sheet.as_ref().map(html).or_else(|| product::own_sheet(page.filter(|_| own_page.is_none())?)),
         // A message stands above the total, where it moves no tile and no key from under a finger.
         side: match (own_page, page) {
+            (Some(OwnPage::Receipts(dialog)), _) => receipts::side(source, dialog, message),
             (Some(OwnPage::SignOn), _) => sign_on::side(source, message),
             (Some(OwnPage::Count(dialog)), _) => count::side(source, dialog, message),
             (Some(OwnPage::Closing(check)), _) => closing::side(source, check, message),

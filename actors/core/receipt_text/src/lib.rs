@@ -27,6 +27,7 @@ use messages::v1::settings::ReceiptText;
 pub use example::example;
 pub use example::example_at;
 use fields::SlipData;
+pub use gift::gift_slip;
 use layout::{SlipLayout, Style};
 pub use orders::{MoneyLine, order_slip};
 pub use reports::{ShiftReport, cash_slip, open_checks_slip, shift_report};
@@ -35,6 +36,7 @@ use words::SlipLocalizer;
 
 mod example;
 mod fields;
+mod gift;
 mod heading;
 mod layout;
 mod orders;

@@ -17,6 +17,7 @@ person-no-card = Remove the card
 person-pin = PIN
 person-pin-stays = Leave empty to keep it.
 person-remove = Archive this cashier
+person-number-rests = Somebody else had the number { $number } until { $day }. Choose another, so that your figures keep the two apart.
 person-new-number-help = The cashier then signs on with it. Their receipts and figures follow.
 person-new-number = Another number
 person-bring-back = Bring back

@@ -17,6 +17,7 @@ person-no-card = Забрать карту
 person-pin = PIN-код для кассы
 person-pin-stays = Оставьте поле пустым, чтобы не менять PIN-код.
 person-remove = Перенести кассира в архив
+person-number-rests = Номер { $number } до { $day } был у другого сотрудника. Выберите другой, чтобы их показатели не смешались.
 person-new-number-help = Кассир будет входить с этим номером. Его чеки и показатели сохранятся за ним.
 person-new-number = Другой номер
 person-bring-back = Вернуть

@@ -17,6 +17,7 @@ person-no-card = Забрати картку
 person-pin = PIN-код для каси
 person-pin-stays = Залиште поле порожнім, щоб не змінювати PIN-код.
 person-remove = Перенести касира до архіву
+person-number-rests = Номер { $number } до { $day } мав інший працівник. Оберіть інший, щоб їхні показники не змішалися.
 person-new-number-help = Касир входитиме з цим номером. Його чеки й показники залишаться за ним.
 person-new-number = Інший номер
 person-bring-back = Повернути

@@ -119,6 +119,8 @@ pub struct OperatorForm {
     is_new: Option<bool>,
     number: String,
     new_number: Option<String>,
+    /// It names an archived cashier who comes back, by when they left and their number: "1780000000000/2".
+    was: String,
     name: String,
     stores: Repeated,
     pin: Option<String>,
@@ -174,6 +176,7 @@ fn to_form(operator: &Operator) -> Value {
 struct OperatorTemplate<'a> {
     l10n: &'a Localizer,
     fields: String,
+    was: &'a str,
     is_new: bool,
     has_card: bool,
     drops_card: bool,
@@ -204,6 +207,7 @@ async fn render(
     let fields = OperatorTemplate {
         l10n,
         fields,
+        was: &form.was,
         is_new,
         has_card,
         drops_card: form.drops_card(),
@@ -232,7 +236,7 @@ async fn render(
     page.render(&title, PATH, &Html(sales + &body.render().map_err(HttpError::internal)?))
 }
 
-/// Somebody who comes back gets their own number while it is free, and with it their history.
+/// Somebody who comes back gets their own number while it is free.
 async fn proposed_operator(page: &StaffPage, query: &PeopleQuery) -> Result<Value, HttpError> {
     let known = Staff::with_numbers(&page.reader, [query.number.as_str()]).await.map_err(failed)?;
     let is_meant =
@@ -251,7 +255,10 @@ pub async fn person(page: StaffPage, query: Query<PeopleQuery>) -> HttpResult {
     let is_new = query.number.is_empty() || query.left.is_some();
     let fields = fields(&page, is_new, &FormData::new());
     if is_new {
-        let form_data = forms::fill(&fields, &proposed_operator(&page, &query).await?);
+        let mut form_data = forms::fill(&fields, &proposed_operator(&page, &query).await?);
+        if let Some(left) = query.left {
+            form_data.push(("was".to_owned(), format!("{left}/{}", query.number)));
+        }
         return render(&page, FormSubject::NewOperator, &form_data, None).await;
     }
 
@@ -311,6 +318,16 @@ pub async fn change(page: StaffPage, FormBody(mut form): FormBody<Lenient<Operat
     }
 }
 
+/// Returns the old number and the time of leaving of the visitor's archived cashier whom `was` names.
+async fn returning_operator(page: &StaffPage, was: &str) -> Result<Option<(OperatorNumber, i64)>, HttpError> {
+    let Some((left, number)) = was.split_once('/') else { return Ok(None) };
+    let known = Staff::with_numbers(&page.reader, [number]).await.map_err(failed)?;
+    let mut own =
+        known.archived().filter(|(held, holder)| *held == number && page.principal.stores.cover(&holder.stores));
+    let found = own.find(|(_, holder)| holder.until_ms.to_string() == left);
+    Ok(found.map(|(_, holder)| (OperatorNumber(number.to_owned()), holder.until_ms)))
+}
+
 /// A taken number is reported before a refused `lookup`, since its holder may work in somebody else's store.
 async fn save(
     page: &StaffPage,
@@ -331,10 +348,19 @@ async fn save(
         return page.change.edit(l10n, &page.principal, Some(version), edit).await.map(drop);
     }
     let operator = from_form(l10n, &fields, form)?;
+    if is_new {
+        staff::require_rested(page, "number", &number, &operator.name).await?;
+    }
+    if let Some(to) = form.new_number.as_ref().filter(|to| **to != number) {
+        staff::require_rested(page, "new_number", to, &operator.name).await?;
+    }
+    let returning = returning_operator(page, &form.was).await?.filter(|(from, _)| is_new && from.0 != number);
+    let linking =
+        returning.map(|(from, until_ms)| RowEdit::ContinueOperator { from, until_ms, to: operator.number.clone() });
     let renumbering = staff::renumber(page, l10n, &operator, form.new_number.clone().map(OperatorNumber)).await?;
     page.change.edit(l10n, &page.principal, Some(version), staff::put(page, l10n, operator, stored.as_ref())?).await?;
-    if let Some(renumbering) = renumbering {
-        page.change.edit(l10n, &page.principal, None, renumbering).await?;
+    if let Some(edit) = renumbering.or(linking) {
+        page.change.edit(l10n, &page.principal, None, edit).await?;
     }
     Ok(())
 }

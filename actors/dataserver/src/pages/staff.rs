@@ -5,10 +5,13 @@
 
 use std::collections::BTreeSet;
 
+use chrono::Days;
 use domain::ids::OperatorNumber;
+use domain::text::name_form;
 use domain::validation_error;
 use link::datasets::read::scan;
-use messages::v1::catalogue::{FORMER_OPERATORS, OPERATORS, Operator};
+use messages::v1::catalogue::{FORMER_OPERATORS, FormerOperator, OPERATORS, Operator};
+use program::staff::{Staff, WorkTime};
 use serde::de::IgnoredAny;
 use web::http_error::HttpError;
 use web::page::Page;
@@ -20,6 +23,8 @@ use crate::invalid::InvalidRecord;
 use crate::publisher::edits::{RowEdit, RowVersion};
 use crate::requests::NewOperator;
 use crate::{browse, pin, rules};
+
+const NUMBER_RESTS: Days = Days::new(35);
 
 pub(super) type StaffPage = Page<ChangePeople, CatalogueState>;
 
@@ -103,6 +108,19 @@ pub(super) async fn renumber(
         Ok(()) => return Ok(Some(RowEdit::RenumberOperator { from, to })),
     };
     Err(invalid.refusal(l10n))
+}
+
+/// Refuses a number that somebody else gave up so recently that a till may still be making receipts for them.
+pub(super) async fn require_rested(page: &StaffPage, field: &str, number: &str, name: &str) -> Result<(), HttpError> {
+    let known = Staff::with_numbers(&page.reader, [number]).await.map_err(failed)?;
+    let last = known.former_holders().filter(|(held, _)| *held == number).last().map(|(_, holder)| holder);
+    let is_recent = |holder: &&FormerOperator| holder.last_day + NUMBER_RESTS >= page.site.clock.today();
+    let is_other = |holder: &&FormerOperator| {
+        name_form(&known.member(number, WorkTime::At(holder.until_ms)).name) != name_form(name)
+    };
+    let Some(holder) = last.filter(is_recent).filter(is_other) else { return Ok(()) };
+    let arguments = [("number", number.into()), ("day", page.l10n.day(holder.last_day).into())];
+    Err(HttpError::about_field(field, &page.l10n.tr_with("person-number-rests", arguments)))
 }
 
 /// Proposes a number that nobody has or had.

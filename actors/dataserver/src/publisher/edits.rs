@@ -56,6 +56,12 @@ pub enum RowEdit {
         from: OperatorNumber,
         to: OperatorNumber,
     },
+    /// Whoever gave up the number `from` at this time works on with `to`.
+    ContinueOperator {
+        from: OperatorNumber,
+        until_ms: i64,
+        to: OperatorNumber,
+    },
     RemoveOperator(OperatorNumber),
     PutSettings(PutTillSettings),
     RemoveSettings(SettingsKey),
@@ -100,6 +106,7 @@ impl Handle<EditRow> for CataloguePublisher {
             RowEdit::RemovePicture(code) => self.publish(ITEM_PICTURES, DatasetChange::Remove(vec![code.0])).await,
             RowEdit::PutOperator(operator) => self.handle(PutOperators { operators: vec![operator] }, scope).await,
             RowEdit::RenumberOperator { from, to } => self.renumber(from, to).await,
+            RowEdit::ContinueOperator { from, until_ms, to } => self.continue_operator(from, until_ms, to).await,
             RowEdit::RemoveOperator(number) => self.handle(RemoveOperators { numbers: vec![number] }, scope).await,
             RowEdit::PutSettings(put) => self.handle(put, scope).await,
             RowEdit::RemoveSettings(key) => self.handle(RemoveTillSettings { key }, scope).await,

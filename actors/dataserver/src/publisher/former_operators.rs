@@ -11,6 +11,9 @@ use program::recovery::datasets::redo;
 use runtime::clock::Clock;
 use sea_orm::{DatabaseTransaction, DbErr};
 
+use super::CataloguePublisher;
+use crate::requests::{PublishError, PublishSummary};
+
 /// The earliest holders of a number are forgotten beyond this.
 const HOLDERS_MAX: usize = 1_000;
 
@@ -32,9 +35,38 @@ pub(super) async fn keep(
         let until_ms = holders.last().map_or(i64::MIN, |last| last.until_ms + 1).max(clock.now_ms());
         let next_number = next_number.cloned();
         holders.push(FormerOperator { name, role, stores, until_ms, last_day: clock.today(), next_number });
-        let body = to_body(&holders[holders.len().saturating_sub(HOLDERS_MAX)..].to_vec());
-        trail::write(transaction, &TrailAction::unlisted(redo(FORMER_OPERATORS, &number, Some(&body)))).await?;
-        rows.push((number, body));
+        rows.push((number, to_body(&holders[holders.len().saturating_sub(HOLDERS_MAX)..].to_vec())));
     }
-    datasets::put(transaction, FORMER_OPERATORS, rows).await.map(drop)
+    put(transaction, rows).await.map(drop)
+}
+
+/// Returns the dataset's version.
+async fn put(transaction: &DatabaseTransaction, rows: Vec<(String, Vec<u8>)>) -> Result<u64, DbErr> {
+    for (number, body) in &rows {
+        trail::write(transaction, &TrailAction::unlisted(redo(FORMER_OPERATORS, number, Some(body)))).await?;
+    }
+    datasets::put(transaction, FORMER_OPERATORS, rows).await
+}
+
+impl CataloguePublisher {
+    pub(super) async fn continue_operator(
+        &mut self,
+        from: OperatorNumber,
+        until_ms: i64,
+        to: OperatorNumber,
+    ) -> Result<PublishSummary, PublishError> {
+        let transaction = self.ports.database.begin().await?;
+        datasets::create_and_lock(&transaction, FORMER_OPERATORS).await?;
+        let mut found: BTreeMap<String, Vec<FormerOperator>> =
+            by_keys(&transaction, FORMER_OPERATORS, [&*from.0]).await?;
+        for holder in found.values_mut().flatten().filter(|holder| holder.until_ms == until_ms) {
+            holder.next_number = Some(to.clone());
+        }
+        let changed = found.len() as u64;
+        let version =
+            put(&transaction, found.into_iter().map(|(number, holders)| (number, to_body(&holders))).collect()).await?;
+        transaction.commit().await?;
+        (self.ports.bell)();
+        Ok(PublishSummary { version, changed, unchanged: 0 })
+    }
 }

@@ -72,6 +72,25 @@ impl Devices {
         Ok(TillReply { receipt: Some(Box::new(receipt)), notes: vec![format!("copy {copy}")], ..TillReply::default() })
     }
 
+    /// Only its own till counts the copies of a receipt, and has its slips.
+    pub(crate) async fn reprint_foreign(
+        &mut self,
+        till_state: &mut TillState,
+        receipt: Receipt,
+    ) -> Result<TillReply, TillError> {
+        let permitted = till_state.permit(RightRequest::Right(TillRight::Reprint)).await?;
+        let paper = PrintContext { copy: Some(1), ..self.paper(till_state) };
+        let document = receipt_text::receipt(&till_state.section(), &receipt, &paper);
+        self.print(till_state, PrinterJob { document, ..PrinterJob::default() }).await?;
+
+        let note =
+            till_state.audit(AuditKind::Reprinted, format!("{}-{}", receipt.till, receipt.sequence), "copy".to_owned());
+        let note = note.map(|note| AuditNoted { receipt: Some(receipt.uid), amount: Some(receipt.total), ..note });
+        let printed = TillChanges::of(vec![JournalRecord::Reprinted { sequence: receipt.sequence, copy: 1 }]);
+        till_state.commit(permitted.and(printed.noting(note))).await?;
+        Ok(TillReply { receipt: Some(Box::new(receipt)), ..TillReply::default() })
+    }
+
     pub(crate) async fn print_slip(&mut self, till_state: &TillState, slip: Slip) -> Result<TillReply, TillError> {
         till_state.signed_on()?;
         let document = self.slip_document(till_state, &slip);

@@ -201,6 +201,17 @@ impl SummaryView<'_> {
             let note = self.page.tr("summary-outside-note");
             rows.push(AmountRow { note, href, ..self.sum("summary-outside", outside, "") });
         }
+        let lost: Money = moves.iter().map(|moved| moved.change_of(BookAccount::OverShort)).sum();
+        if !lost.is_zero() {
+            let key = AccountKey::new(BookAccount::OverShort, "");
+            let href = account::address(self.period, &key);
+            rows.push(AmountRow {
+                label: account_name(self.page, &key),
+                amount: self.page.amount(-lost),
+                href,
+                ..AmountRow::default()
+            });
+        }
         AmountsCard { title: self.page.tr("summary-paid"), link: Some(self.sales_by("tender")), rows }
     }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use chrono::Days;
+use chrono::{Days, NaiveDate};
 use db::QueryExt;
 use domain::money::Money;
 use domain::word::from_word;
@@ -26,7 +26,7 @@ const COLUMNS: [&str; 5] =
 
 #[derive(FromQueryResult)]
 struct SumRow {
-    business_day: chrono::NaiveDate,
+    business_day: NaiveDate,
     operator: String,
     /// It is empty for the cashier's net sales.
     action: String,

@@ -219,7 +219,10 @@ impl CashView<'_> {
             let expected = self.page.amount(closing.expected);
             let counted = self.page.amount(closing.counted);
             let amounts = l10n.tr_with("cash-expected", [("expected", expected.into()), ("counted", counted.into())]);
-            return dotted(&[&self.drawer_name(drawer), &self.time(closing.at_ms), &amounts]);
+            let left = closing.handover.float_left;
+            let sums = [("left", self.page.amount(left).into()), ("bag", self.page.amount(closing.to_safe()).into())];
+            let advice = if left.is_positive() { l10n.tr_with("cash-count-bag", sums) } else { String::new() };
+            return dotted(&[&self.drawer_name(drawer), &self.time(closing.at_ms), &amounts, &advice]);
         }
         match kind {
             CashEntryKind::Count => l10n.tr("cash-count-help"),
@@ -248,7 +251,8 @@ impl CashView<'_> {
     }
 
     fn drawer_name(&self, drawer: &Drawer) -> String {
-        let cashier = self.staff.member(&drawer.operator, WorkTime::At(drawer.opened_ms));
+        let at_ms = drawer.closing.as_ref().map_or(drawer.opened_ms, |closing| closing.at_ms);
+        let cashier = self.staff.member(&drawer.operator, WorkTime::At(at_ms));
         dotted(&[&till_name(self.page, self.store, drawer.till), &cashier.name_or_number()])
     }
 

@@ -15,7 +15,7 @@ use tui::plugin::PluginEffect;
 use tui::touch::PluginFrame;
 
 use super::{INPUTS_MAX, ScreenSession, disarm};
-use crate::screen::AttendantDecision;
+use crate::screen::{AttendantDecision, ScreenStage};
 use crate::touch::hub::{Controller, TouchEvent, TouchHub};
 use crate::touch::pages::{self, PageSource};
 use crate::touch::tiles::{TileBoard, TileRequest};
@@ -201,7 +201,7 @@ impl ScreenSession {
         let request = TileRequest {
             group: self.screen.touch.group.clone(),
             is_for_customer: self.screen.serves_customer(),
-            wants_staff: self.screen.stage(view) == crate::screen::ScreenStage::SignOn,
+            wants_staff: self.screen.stage(view) == ScreenStage::SignOn,
         };
         touch.load_tiles(request);
         let texts = self.texts.at(&view.place).for_touch();

@@ -6,8 +6,10 @@ use messages::v1::view::TillView;
 use tui::model::{Dialog, DialogRow};
 
 use super::{NARROW, WIDE, line_name, orders, sum, warning_dialog};
-use crate::model::figures::paid_by;
-use crate::screen::{ListChoices, ListDialog, ListPurpose, ReturnDialog, Screen, SearchDialog};
+use crate::model::figures::{item_names, paid_by, signed_total};
+use crate::screen::{
+    ListChoices, ListDialog, ListPurpose, RECEIPT_SCOPES, ReceiptsDialog, ReturnDialog, Screen, SearchDialog,
+};
 use crate::texts::ScreenTexts;
 
 /// Returns the digit of a row, if it has one.
@@ -38,9 +40,7 @@ pub(super) fn list(list: &ListDialog, view: &TillView, texts: &ScreenTexts) -> D
                 let tenders: Vec<String> = receipt.tenders.iter().map(|paid| paid_by(paid, texts)).collect();
                 let left =
                     format!("{}  {number}  {}", texts.day_and_time(receipt.at.naive_local()), tenders.join(", "));
-                let total =
-                    if receipt.kind == domain::receipt::ReceiptKind::Return { -receipt.total } else { receipt.total };
-                choice(index, left, texts.money(total))
+                choice(index, left, texts.money(signed_total(receipt)))
             });
             let title = match purpose {
                 ListPurpose::Read => "menu-journal",
@@ -135,6 +135,26 @@ pub(super) fn search(search: &SearchDialog, texts: &ScreenTexts) -> Dialog {
     }
     let foot = texts.tr(if in_list { "foot-search-list" } else { "foot-search" });
     Dialog::new(texts.tr("search-title"), rows, foot, WIDE)
+}
+
+pub(super) fn receipts(dialog: &ReceiptsDialog, texts: &ScreenTexts) -> Dialog {
+    let label = texts.tr(RECEIPT_SCOPES[dialog.scope].1);
+    let mut rows = vec![DialogRow::Field { label, value: dialog.entry.as_str().to_owned(), at: false }];
+    rows.push(DialogRow::Text(texts.tr(if dialog.is_own_only { "receipts-own-only" } else { "receipts-hint" })));
+    rows.extend(dialog.found.iter().enumerate().map(|(index, receipt)| DialogRow::Choice {
+        key: "·".to_owned(),
+        left: format!(
+            "{}  {}-{}  {}",
+            texts.day_and_time(receipt.at.naive_local()),
+            receipt.till,
+            receipt.sequence,
+            item_names(receipt)
+        ),
+        right: texts.money(signed_total(receipt)),
+        chosen: index == dialog.at,
+    }));
+    rows.extend(dialog.found.is_empty().then(|| DialogRow::Text(texts.tr("search-nothing"))));
+    Dialog::new(texts.tr("receipts-title"), rows, texts.tr("foot-receipts"), WIDE)
 }
 
 pub(super) fn quick_keys(screen: &Screen, texts: &ScreenTexts) -> Dialog {

@@ -107,6 +107,9 @@ impl Screen {
             TillCommand::ListParked => self.overlay.show_parked(reply),
             TillCommand::ListReceipts => self.overlay.show_receipts(self.purpose, reply),
 
+            TillCommand::SearchReceipts { .. } => self.overlay.show_found_receipts(reply),
+            TillCommand::PrintCopy { .. } => self.overlay.finish_with_receipt("done-reprinted", &reply),
+            TillCommand::PrintGiftReceipt { .. } => self.overlay.finish_form(Notice::Plain("done-gift-receipt")),
             TillCommand::FindSale { .. } => self.overlay.show_found_sale(reply),
             TillCommand::PlanReturn { .. } => self.overlay.show_planned_refund(reply),
             TillCommand::PickReturn { data, .. } => self.overlay.show_picked_lines(data, reply),

@@ -32,7 +32,7 @@ struct HealthLight {
 enum BarPlace {
     Sale,
     Parked,
-    Returns,
+    Receipts,
     More,
 }
 
@@ -64,7 +64,9 @@ fn places(source: &PageSource<'_>) -> Vec<TouchButton> {
     let view = source.view;
     let current = match &source.screen.overlay.page {
         ScreenPage::List(list) if matches!(list.choices, ListChoices::Parked(_)) => BarPlace::Parked,
-        ScreenPage::Menu { menu: CashierMenu::Returns, .. } | ScreenPage::Back(_) => BarPlace::Returns,
+        ScreenPage::Menu { menu: CashierMenu::Returns, .. } | ScreenPage::Back(_) | ScreenPage::Receipts(_) => {
+            BarPlace::Receipts
+        }
         ScreenPage::Menu { menu: CashierMenu::Cashier, .. } => BarPlace::More,
         _ => BarPlace::Sale,
     };
@@ -83,7 +85,7 @@ fn places(source: &PageSource<'_>) -> Vec<TouchButton> {
             BarPlace::Parked,
             may_sell,
         ),
-        place(source.action("tap-returns", CashierAction::Return).icon("back"), BarPlace::Returns, may_sell),
+        place(source.action("receipts-title", CashierAction::Receipts).icon("bill"), BarPlace::Receipts, may_sell),
     ];
     if source.product.page.is_none() {
         places.extend(of_sale);

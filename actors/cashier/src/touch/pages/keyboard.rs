@@ -31,7 +31,7 @@ fn switch(label: &str, layer: KeyboardLayer) -> TouchButton {
     TouchButton::new(label.to_owned(), &ScreenTap::Keyboard(Some(layer))).class("switch")
 }
 
-fn letters_of(language: Language) -> KeyboardLayer {
+pub(super) fn letters_of(language: Language) -> KeyboardLayer {
     match language {
         Language::En => KeyboardLayer::Latin { is_capital: false },
         Language::Ru | Language::Uk => KeyboardLayer::Cyrillic { is_capital: false },

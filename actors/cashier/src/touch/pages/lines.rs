@@ -3,7 +3,7 @@
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::receipt::PriceVat;
-use messages::v1::receipt::ReceiptLine;
+use messages::v1::receipt::{Receipt, ReceiptLine};
 
 use super::PageSource;
 use crate::model::figures::{piece_count, promotion_names};
@@ -43,6 +43,15 @@ impl ShownLine {
 
 /// Returns the last [`LINES_SHOWN_MAX`] rows. The line `apart` keeps a row of its own, because buttons act on it.
 pub(super) fn shown_lines(source: &PageSource<'_>, lines: &[ReceiptLine], apart: Option<u32>) -> Vec<ShownLine> {
+    let prices = source.screen.closed.as_ref().map_or(source.view.tax.prices, |closed| closed.price_vat());
+    lines_at(source, lines, apart, prices)
+}
+
+pub(super) fn lines_of_closed(source: &PageSource<'_>, receipt: &Receipt) -> Vec<ShownLine> {
+    lines_at(source, &receipt.lines, None, receipt.price_vat())
+}
+
+fn lines_at(source: &PageSource<'_>, lines: &[ReceiptLine], apart: Option<u32>, prices: PriceVat) -> Vec<ShownLine> {
     let live = Vec::from_iter(lines.iter().filter(|line| !line.voided));
     let is_repeat = |a: &&ReceiptLine, b: &&ReceiptLine| {
         let is_same = a.code == b.code && a.name == b.name && a.unit_price == b.unit_price;
@@ -51,13 +60,12 @@ pub(super) fn shown_lines(source: &PageSource<'_>, lines: &[ReceiptLine], apart:
     let rows = Vec::from_iter(live.chunk_by(is_repeat));
     let apart_at = rows.iter().position(|row| Some(row[0].line) == apart).unwrap_or(rows.len());
     let first = rows.len().saturating_sub(LINES_SHOWN_MAX).min(apart_at.saturating_sub(LINES_SHOWN_MAX / 2));
-    rows.iter().skip(first).take(LINES_SHOWN_MAX).map(|repeats| shown_line(source, repeats)).collect()
+    rows.iter().skip(first).take(LINES_SHOWN_MAX).map(|repeats| shown_line(source, repeats, prices)).collect()
 }
 
-fn shown_line(source: &PageSource<'_>, repeats: &[&ReceiptLine]) -> ShownLine {
+fn shown_line(source: &PageSource<'_>, repeats: &[&ReceiptLine], prices: PriceVat) -> ShownLine {
     let PageSource { view, texts, .. } = source;
     let line = repeats[repeats.len() - 1];
-    let prices = source.screen.closed.as_ref().map_or(view.tax.prices, |closed| closed.price_vat());
     let quantity: Quantity = repeats.iter().map(|line| line.quantity).sum();
     let sum: Money = repeats.iter().map(|line| line.shelf_amount(prices) - line.taxed().rounding()).sum();
     let saving: Money = repeats.iter().map(|line| line.discount + line.taxed().rounding()).sum();

@@ -34,7 +34,8 @@ const GROUPS: [TaskGroup; 4] = [
         tasks: &[
             task(CashierAction::Orders, "bag", "menu-orders", "more-orders"),
             task(CashierAction::Buyer, "user", "form-buyer", "more-buyer"),
-            task(CashierAction::Journal, "list", "menu-journal", "more-journal"),
+            task(CashierAction::Receipts, "bill", "receipts-title", "more-receipts"),
+            task(CashierAction::Copy, "printer", "more-copy", "more-reprint"),
             task(CashierAction::Reprint, "printer", "menu-reprint", "more-reprint"),
             task(CashierAction::Mail, "mail", "form-mail", "more-mail"),
         ],
@@ -98,6 +99,8 @@ fn tap_for(source: &PageSource<'_>, action: CashierAction) -> Option<ScreenTap> 
     let view = source.view;
     let may_sell = matches!(view.mode, TillMode::Selling | TillMode::Paying) && !view.shift_expired;
     let is_used = match action {
+        // It stands in for the page of receipts, which needs a shift.
+        CashierAction::Reprint => !may_sell,
         CashierAction::BuyBack => source.board.has_buy_back,
         CashierAction::CancelReceipt => !view.lines.is_empty() || view.customer.is_some(),
         _ => true,

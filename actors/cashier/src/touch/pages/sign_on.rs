@@ -55,7 +55,7 @@ pub(super) fn work(source: &PageSource<'_>, model: &ViewModel) -> String {
         tap: tap_json(&ScreenTap::Operator(person.number.0.clone())),
         name: person.name.clone(),
         initials: initials(&person.name),
-        tint: tint_of(Some(&person.name)),
+        tint: tint_of(Some(&person.number.0)),
         is_current: chosen == Some(&person.number),
     };
     let note = |row: &DialogRow| match row {
@@ -83,9 +83,7 @@ pub(super) fn side(source: &PageSource<'_>, message: Option<TouchMessage>) -> St
     let go = match chosen(source) {
         _ if !form.is_at_last_question() => texts.tr("tap-next"),
         _ if field.kind == DialogFieldKind::Amount => texts.tr("form-open-shift"),
-        Some(person) => {
-            texts.tr_with("sign-on-as", [("name", person.name.split(' ').next().unwrap_or_default().into())])
-        }
+        Some(person) => texts.tr_with("sign-on-as", [("name", person.name.as_str().into())]),
         None => texts.tr("form-sign-on"),
     };
     let other = source.button("tap-other-operator", &ScreenTap::Operator(String::new())).icon("close").only_icon();

@@ -6,6 +6,7 @@ use messages::v1::accounts::{
 };
 use messages::v1::orders::{OrderInquiry, OrderInquiryAnswer};
 use messages::v1::promotions::ClaimUses;
+use messages::v1::receipt::searching::ReceiptQuery;
 use messages::v1::receipt::{FoundReceipt, Receipt};
 use messages::v1::requests::{
     AskBusinessDay, AskSalvaged, BusinessDay, ClaimMark, ListParked, MailReceiptOutcome, MailReceiptRequest,
@@ -167,6 +168,15 @@ impl LinkRequest for MailReceiptRpc {
     const ID: u32 = 32;
     type Params = MailReceiptRequest;
     type Response = MailReceiptOutcome;
+}
+
+/// A till searches the closed receipts of its store.
+pub enum SearchReceiptsRpc {}
+
+impl LinkRequest for SearchReceiptsRpc {
+    const ID: u32 = 52;
+    type Params = ReceiptQuery;
+    type Response = Vec<Receipt>;
 }
 
 /// A till asks for the sales and returns of its shift that its store has taken from another disk.

@@ -2,6 +2,7 @@
 
 mod booking;
 pub mod ending;
+pub mod searching;
 
 use domain::dish::ReceiptCheck;
 use std::borrow::Cow;

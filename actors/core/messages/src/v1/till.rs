@@ -32,6 +32,7 @@ pub use self::tickets::TicketOrder;
 use super::catalogue::Unit;
 use super::document::{CashKind, ShiftTotals};
 use super::orders::CustomerOrderCommand;
+use super::receipt::searching::ReceiptScope;
 use super::receipt::{FoundReceipt, Receipt, ReceiptLine, ReceiptTender};
 use super::requests::ParkedReceipt;
 use super::stock::ItemStock;
@@ -270,6 +271,19 @@ pub enum TillCommand {
     },
     /// The receipts that ended last, newest first.
     ListReceipts,
+    /// Search the closed receipts of the store, or this till's latest ones while the store does not answer.
+    SearchReceipts {
+        text: String,
+        scope: ReceiptScope,
+    },
+    /// Print a copy of a receipt that any till has closed.
+    PrintCopy {
+        of: ReceiptId,
+    },
+    /// Print a slip without prices, by which the goods of a sale can be brought back.
+    PrintGiftReceipt {
+        of: ReceiptId,
+    },
     /// Print a closed receipt again, marked as a copy; none: the last one.
     Reprint {
         sequence: Option<u64>,

@@ -1,0 +1,137 @@
+//! Searches the store's receipts as the cashier types, and acts on the chosen one.
+
+use domain::receipt::ReceiptKind;
+use messages::v1::receipt::Receipt;
+use messages::v1::receipt::searching::{ReceiptScope, STORE_NOT_SEARCHED};
+use messages::v1::till::{TillCommand, TillReply};
+use messages::v1::view::TillView;
+use tui::entry::InputLine;
+use tui::input::ScreenEffect;
+use tui::key::{KeyCode, KeyEvent};
+use tui::navigation::moved;
+
+use super::{CashierOverlay, Confirmation, InfoDialog, Screen, ScreenPage};
+
+pub(crate) const RECEIPT_SCOPES: [(ReceiptScope, &str); 4] = [
+    (ReceiptScope::All, "receipts-all"),
+    (ReceiptScope::Today, "receipts-today"),
+    (ReceiptScope::Refunds, "receipts-refunds"),
+    (ReceiptScope::ThisTill, "receipts-this-till"),
+];
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ReceiptsDialog {
+    pub entry: InputLine,
+    /// It is a place in [`RECEIPT_SCOPES`].
+    pub scope: usize,
+    pub found: Vec<Receipt>,
+    pub at: usize,
+    /// The store did not answer.
+    pub is_own_only: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ReceiptAction {
+    Copy,
+    GiftReceipt,
+    CorrectTender,
+    Refund,
+}
+
+impl ReceiptAction {
+    pub(crate) const ALL: [ReceiptAction; 4] =
+        [ReceiptAction::Copy, ReceiptAction::GiftReceipt, ReceiptAction::CorrectTender, ReceiptAction::Refund];
+
+    /// Returns the number of its function key.
+    pub(crate) fn key(self) -> u8 {
+        match self {
+            ReceiptAction::Copy => 6,
+            ReceiptAction::GiftReceipt => 5,
+            ReceiptAction::CorrectTender => 7,
+            ReceiptAction::Refund => 8,
+        }
+    }
+
+    pub(crate) fn suits(self, receipt: &Receipt, view: &TillView) -> bool {
+        let is_own = receipt.till == view.till;
+        let is_sale = receipt.kind == ReceiptKind::Sale;
+        match self {
+            ReceiptAction::Copy => is_own || is_sale,
+            ReceiptAction::CorrectTender => is_own && is_sale && Some(receipt.shift) == view.shift,
+            ReceiptAction::GiftReceipt | ReceiptAction::Refund => is_sale && !receipt.moves_only_money(),
+        }
+    }
+}
+
+impl ReceiptsDialog {
+    pub(crate) fn chosen(&self) -> Option<&Receipt> {
+        self.found.get(self.at)
+    }
+
+    fn search(&self) -> TillCommand {
+        TillCommand::SearchReceipts { text: self.entry.as_str().to_owned(), scope: RECEIPT_SCOPES[self.scope].0 }
+    }
+}
+
+impl CashierOverlay {
+    pub(super) fn show_found_receipts(&mut self, reply: TillReply) {
+        if let ScreenPage::Receipts(dialog) = &mut self.page {
+            dialog.is_own_only = reply.notes.iter().any(|note| note == STORE_NOT_SEARCHED);
+            dialog.found = reply.receipts.unwrap_or_default();
+            dialog.at = 0;
+        }
+    }
+}
+
+impl Screen {
+    pub(super) fn open_receipts(&mut self) -> Option<ScreenEffect> {
+        self.open(ScreenPage::Receipts(ReceiptsDialog::default()));
+        self.change_receipt_search(|_| ())
+    }
+
+    pub(super) fn change_receipt_search(&mut self, change: impl FnOnce(&mut ReceiptsDialog)) -> Option<ScreenEffect> {
+        let ScreenPage::Receipts(dialog) = &mut self.overlay.page else { return None };
+        change(dialog);
+        let search = dialog.search();
+        self.send_by_hand(search)
+    }
+
+    pub(super) fn key_on_receipts(&mut self, view: &TillView, key: KeyEvent) -> Option<ScreenEffect> {
+        let ScreenPage::Receipts(dialog) = &mut self.overlay.page else { return None };
+        if let Some(to) = moved(dialog.at, dialog.found.len(), key.code) {
+            dialog.at = to;
+            return None;
+        }
+        let chosen = dialog.chosen().cloned().map(Box::new);
+        match (key.code, chosen) {
+            (KeyCode::Esc, _) => self.overlay.turn_to(ScreenPage::Base),
+            (KeyCode::Tab, _) => self.change_receipt_search(|it| it.scope = (it.scope + 1) % RECEIPT_SCOPES.len()),
+            (KeyCode::Backspace, _) => self.change_receipt_search(|dialog| dialog.entry.erase()),
+            (KeyCode::Char(letter), _) if !key.is_control && dialog.entry.push(letter) => {
+                self.change_receipt_search(|_| ())
+            }
+            (KeyCode::Enter, Some(receipt)) => {
+                self.open(ScreenPage::Report { report: InfoDialog::Receipt(receipt), from: 0 })
+            }
+            (KeyCode::F(number), Some(receipt)) => {
+                match ReceiptAction::ALL
+                    .into_iter()
+                    .find(|action| action.key() == number && action.suits(&receipt, view))
+                {
+                    Some(action) => self.act_on_receipt(action, receipt),
+                    None => Some(ScreenEffect::Bell),
+                }
+            }
+            _ => Some(ScreenEffect::Bell),
+        }
+    }
+
+    fn act_on_receipt(&mut self, action: ReceiptAction, receipt: Box<Receipt>) -> Option<ScreenEffect> {
+        match action {
+            ReceiptAction::Copy => self.send_by_hand(TillCommand::PrintCopy { of: receipt.uid }),
+            ReceiptAction::GiftReceipt => self.send_by_hand(TillCommand::PrintGiftReceipt { of: receipt.uid }),
+            ReceiptAction::CorrectTender => self.open(ScreenPage::Ask(Confirmation::CorrectTender(receipt))),
+            ReceiptAction::Refund => self.send_by_hand(TillCommand::FindSale { text: receipt.uid.0.to_string() }),
+        }
+    }
+}
