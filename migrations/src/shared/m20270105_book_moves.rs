@@ -13,7 +13,8 @@ const STATEMENTS: [&str; 4] = [
      kind TEXT NOT NULL, debit TEXT NOT NULL, credit TEXT NOT NULL, name TEXT NOT NULL, rate BIGINT NOT NULL, \
      amount BIGINT NOT NULL, base BIGINT NOT NULL, PRIMARY KEY (source, own_day, day, store, kind, debit, credit, \
      name, rate)) {BY_KEY}",
-    "CREATE INDEX book_move_day ON book_move (day, store)",
+    // It has all that sums need, because the rows of a day lie far apart.
+    "CREATE INDEX book_move_day ON book_move (day, store, kind, debit, credit, name, rate, amount, base)",
     "CREATE INDEX book_move_late ON book_move (day) WHERE own_day <> day",
     "CREATE TABLE book_month (day DATE NOT NULL, store TEXT NOT NULL, kind TEXT NOT NULL, debit TEXT NOT NULL, credit \
      TEXT NOT NULL, name TEXT NOT NULL, rate BIGINT NOT NULL, amount BIGINT NOT NULL, base BIGINT NOT NULL, \

@@ -1,7 +1,7 @@
 //! The accountant's pages for a year of 1,000 stores. The pages read only sums, so those of one day are repeated.
 
 use backoffice::summing::sum_chain;
-use chrono::{Days, NaiveDate, NaiveTime, Utc};
+use chrono::{Datelike, Days, NaiveDate, NaiveTime, Utc};
 use db::QueryExt;
 use domain::books::{BookMove, MoveKind};
 use domain::money::Money;
@@ -57,5 +57,9 @@ pub(crate) async fn pages(table: &mut Table) {
     for (what, page) in [("the summary of a year", "/money"), ("its tax return", "/money/tax")] {
         measure(table, &hq, what, &format!("{page}?from={}&to={today}", earlier[0]), bare).await;
     }
+    // No period has more days that must be read one by one.
+    let middle = |day: NaiveDate| day.with_day(15).expect("a day");
+    let worst = format!("/money?from={}&to={}", middle(earlier[31]) + Days::new(1), middle(today - Days::new(31)));
+    measure(table, &hq, "from mid-month to mid-month", &worst, bare).await;
     hq.node.shutdown().await;
 }

@@ -132,7 +132,11 @@ impl BookReader<'_> {
         receipts: &MoneySummary,
         moves: &[BookMove],
     ) -> Result<Balances, DbErr> {
-        let mut balances = self.opening_balances(from).await?;
+        Ok(BookReader::with_period(self.opening_balances(from).await?, receipts, moves))
+    }
+
+    /// Adds a period to its opening `balances`. `receipts` and `moves` are those of the whole business.
+    pub(crate) fn with_period(mut balances: Balances, receipts: &MoneySummary, moves: &[BookMove]) -> Balances {
         let mut by_cause: BTreeMap<(AccountKey, PostingSource), Money> = BTreeMap::new();
         for AccountChange { key, cause, debit } in changes_of(receipts, moves) {
             let amount = as_balance(key.account, debit);
@@ -144,7 +148,7 @@ impl BookReader<'_> {
             balance.cleared += amount.min(Money::ZERO);
         }
         balances.retain(|key, it| key.account.has_balance() && [it.opening, it.added, it.cleared] != [Money::ZERO; 3]);
-        Ok(balances)
+        balances
     }
 
     /// Returns the changes of each day and store, in no order. Several may be of one account and cause.

@@ -5,11 +5,13 @@
 //!   own when that is opened again.
 //! - BK-6 [`post`] says what a document means now, so posting it again changes nothing.
 
+mod period_parts;
+
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
-use chrono::{Datelike, Days, NaiveDate};
+use chrono::NaiveDate;
 use db::bulk::{self, UpsertSpec};
 use db::changes::{self, LoggedChange};
 use db::database::Database;
@@ -30,6 +32,7 @@ use serde_json::json;
 use web::http_error::HttpError;
 use web::texts::Language;
 
+use self::period_parts::{PartKind, PeriodPart, first_of_month, period_parts};
 use crate::feature::NodeContext;
 use crate::records::Author;
 use crate::recovery::{self, RedoOutcome};
@@ -51,8 +54,6 @@ const BOOK_MOVE: UpsertSpec = UpsertSpec::sums(
 );
 const BOOK_MONTH: UpsertSpec =
     UpsertSpec::sums("book_month", &["day", "store", "kind", "debit", "credit", "name", "rate"], &["amount", "base"]);
-/// A longer period is added up from the sums of its months.
-const DAYS_READ_ONE_BY_ONE: i64 = 15;
 const SUMS: &str =
     "kind, debit, credit, name, rate, CAST(SUM(amount) AS BIGINT) AS amount, CAST(SUM(base) AS BIGINT) AS base";
 /// One query reads no more rows.
@@ -212,10 +213,6 @@ impl MoveSums {
         self.amount += other.amount;
         self.base += other.base;
     }
-}
-
-fn first_of_month(day: NaiveDate) -> NaiveDate {
-    day - Days::new(day.day0().into())
 }
 
 fn negated(dated: DatedMove) -> DatedMove {
@@ -411,23 +408,14 @@ pub async fn daily_moves_of(db: &dyn Executor, range: &BookRange, kind: MoveKind
 
 /// Returns the sums of all these days and stores together.
 pub async fn summed_moves(db: &dyn Executor, range: &BookRange) -> Result<Vec<BookMove>, DbErr> {
-    let read = async |selection, days| {
-        read_sums(db, selection, BookRange { days, stores: range.stores.clone() }.filter()).await
-    };
     let first = *range.days.start();
-    let last = *range.days.end();
+    let later = db::sql("SELECT store FROM book_move WHERE day > $1 LIMIT 1", [(*range.days.end()).into()]);
+    let has_later_moves = later.fetch_value::<String>(db).await?.is_some();
     let mut moves = Vec::new();
-    if (last - first).num_days() < DAYS_READ_ONE_BY_ONE {
-        moves.extend(read(OF_DAYS, first..=last).await?);
-    } else {
-        // The days around the period, within its first and last month, are taken off again. Usually there are none.
-        moves.extend(read(OF_MONTHS, first_of_month(first)..=last).await?);
-        if let Some(day_before) = first.pred_opt() {
-            moves.extend(read(OF_DAYS, first_of_month(first)..=day_before).await?.into_iter().map(negated));
-        }
-        if let Some((day_after, month_end)) = last.succ_opt().zip(last.with_day(last.num_days_in_month().into())) {
-            moves.extend(read(OF_DAYS, day_after..=month_end).await?.into_iter().map(negated));
-        }
+    for PeriodPart { kind, days } in period_parts(range.days.clone(), has_later_moves) {
+        let selection = if kind == PartKind::Months { OF_MONTHS } else { OF_DAYS };
+        let sums = read_sums(db, selection, BookRange { days, stores: range.stores.clone() }.filter()).await?;
+        moves.extend(sums.into_iter().map(|sum| if kind == PartKind::DaysTakenOff { negated(sum) } else { sum }));
     }
     let summed = merged(moves.into_iter().map(|dated| DatedMove { day: first, ..dated }));
     let book_move = |(MoveKey { kind, debit, credit, name, rate, .. }, MoveSums { amount, base })| BookMove {

@@ -22,7 +22,7 @@ use super::cards::{AmountRow, AmountsCard};
 use super::chosen_period::{BookPeriod, DayRange, PeriodControls};
 use super::closing::{self, PeriodCheck};
 use super::{BooksPage, BooksState, account, account_name, journal, tax_return};
-use crate::books::period::Balances;
+use crate::books::period::{Balances, BookReader};
 use crate::books::tax_return::TaxReturn;
 use crate::books::{AccountKey, late, range_of};
 use crate::old_days;
@@ -75,12 +75,14 @@ struct OtherSums {
 }
 
 async fn read_others(page: &BooksPage, period: &BookPeriod, summary: &MoneySummary) -> Result<OtherSums, DbErr> {
-    let moves = page.books().moves(&period.arguments).await?;
-    let sales_without_cost = page.books().stock.sales_without_cost(&range_of(&period.arguments)).await?;
-    let mut balances = Balances::new();
-    if period.arguments.is_whole_chain() {
-        balances = page.books().balances(period.days.from, summary, &moves).await?;
-    }
+    let books = page.books();
+    let range = range_of(&period.arguments);
+    let is_whole_chain = period.arguments.is_whole_chain();
+    let opening =
+        async { if is_whole_chain { books.opening_balances(period.days.from).await.map(Some) } else { Ok(None) } };
+    let (moves, sales_without_cost, opening) =
+        try_join!(books.moves(&period.arguments), books.stock.sales_without_cost(&range), opening)?;
+    let balances = opening.map(|opening| BookReader::with_period(opening, summary, &moves)).unwrap_or_default();
     Ok(OtherSums { moves, balances, sales_without_cost })
 }
 

@@ -6,9 +6,8 @@ use sandbox::touch::Tablet;
 use super::shop::{NewShop, PIN};
 
 async fn sell_a_tile(tablet: &Tablet, receipt: &str) {
-    tablet.spot_of(".answers .dark").await;
-    tablet.browser.holds("document.querySelector('.tile') !== null").await;
-    tablet.fill_in(&["1", PIN, "50"]).await;
+    tablet.tap(".people .choice").await;
+    tablet.fill_in(&[PIN, "50"]).await;
     tablet.tap_all(&["Tea", "Pay £2.40", "£5.00"]).await;
     tablet.shows(&format!("Receipt {receipt} Give change £2.60")).await;
 }
