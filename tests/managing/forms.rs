@@ -72,7 +72,9 @@ fn several_cashiers_get_a_role_or_leave_together() {
         let changed = owner.json("/api/v1/operators/72").await;
         assert!(changed["role"] == "senior_cashier" && changed["stores"][0] == "S2", "{changed}");
         owner.submit(bulk, &both("remove")).await;
-        assert!(!words(&owner, "/tills/people").await.contains("Temp"));
+        let people = words(&owner, "/tills/people").await;
+        let (working, archived) = people.split_once("Archived cashiers").unwrap();
+        assert!(!working.contains("Temp") && archived.contains("71 Temp") && archived.contains("72 Temp"), "{people}");
         shop.close().await;
     });
 }

@@ -80,17 +80,23 @@ impl TouchKeyboard {
     /// A new or restored till may refuse at first, or change its form when its store has answered.
     async fn sign_on(&mut self) {
         let deadline = Instant::now() + PATIENCE;
-        self.shows("Milk").await;
+        self.watch(PATIENCE, |page| ["Tap your name", " SALE ", "Check the clock"].iter().any(|it| page.contains(it)))
+            .await;
         while !self.page.contains(" SALE ") {
             assert!(Instant::now() < deadline, "the cashier cannot sign on: {}", self.page);
             if self.page.contains("Check the clock") {
                 self.answer("Check the clock", "Y").await;
                 self.watch(PATIENCE, |page| !page.contains("Check the clock")).await;
             } else if self.page.contains("Operator number") {
-                let number = if self.page.contains("Operator number PIN") { "1 Enter " } else { "" };
-                self.press(&format!("{number}{PIN}")).await;
+                self.press("1 Enter").await;
+                self.watch(PATIENCE / 5, |page| !page.contains("Operator number")).await;
+            } else if self.page.contains("Cash in the drawer") {
+                self.press("0 Enter").await;
+                self.watch(PATIENCE / 5, |page| !page.contains("Cash in the drawer")).await;
+            } else if self.page.contains("scan your badge") {
+                self.press(PIN).await;
                 self.watch(PATIENCE / 5, |page| page.contains('•')).await;
-                self.press(if self.page.contains("Cash in the drawer") { "Enter 0 Enter" } else { "Enter" }).await;
+                self.press("Enter").await;
                 self.watch(PATIENCE / 5, |page| !page.contains('•')).await;
             }
             self.watch(2 * READING_TIME, |page| page.contains(" SALE ")).await;
@@ -99,6 +105,7 @@ impl TouchKeyboard {
 
     pub(super) async fn sell_milk(&mut self) {
         self.sign_on().await;
+        self.shows("Milk").await;
         self.press("1001 Enter").await;
         self.shows("1 in the sale").await;
         self.press("+").await;
@@ -110,7 +117,7 @@ impl TouchKeyboard {
         self.press("F9").await;
         self.answer("Close shift (Z)", "4").await;
         self.answer("Count the drawer", "0 Enter").await;
-        self.answer("Close the shift?", "Z").await;
+        self.answer("Check and close", "Z").await;
         self.shows("The shift is closed").await;
     }
 }

@@ -32,7 +32,7 @@ use serde_json::json;
 use web::http_error::HttpError;
 use web::texts::Language;
 
-use self::period_parts::{PartKind, PeriodPart, first_of_month, period_parts};
+use self::period_parts::{PeriodPart, PeriodPartKind, first_of_month, period_parts};
 use crate::feature::NodeContext;
 use crate::records::Author;
 use crate::recovery::{self, RedoOutcome};
@@ -413,9 +413,9 @@ pub async fn summed_moves(db: &dyn Executor, range: &BookRange) -> Result<Vec<Bo
     let has_later_moves = later.fetch_value::<String>(db).await?.is_some();
     let mut moves = Vec::new();
     for PeriodPart { kind, days } in period_parts(range.days.clone(), has_later_moves) {
-        let selection = if kind == PartKind::Months { OF_MONTHS } else { OF_DAYS };
+        let selection = if kind == PeriodPartKind::Months { OF_MONTHS } else { OF_DAYS };
         let sums = read_sums(db, selection, BookRange { days, stores: range.stores.clone() }.filter()).await?;
-        moves.extend(sums.into_iter().map(|sum| if kind == PartKind::DaysTakenOff { negated(sum) } else { sum }));
+        moves.extend(sums.into_iter().map(|sum| if kind == PeriodPartKind::DaysTakenOff { negated(sum) } else { sum }));
     }
     let summed = merged(moves.into_iter().map(|dated| DatedMove { day: first, ..dated }));
     let book_move = |(MoveKey { kind, debit, credit, name, rate, .. }, MoveSums { amount, base })| BookMove {

@@ -7,7 +7,7 @@ use chrono::{Datelike, Days, NaiveDate};
 const HALF_MONTH_DAYS: u32 = 15;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum PartKind {
+pub(super) enum PeriodPartKind {
     /// It has each month whose first day is among the days.
     Months,
     Days,
@@ -15,7 +15,7 @@ pub(super) enum PartKind {
 }
 
 pub(super) struct PeriodPart {
-    pub(super) kind: PartKind,
+    pub(super) kind: PeriodPartKind,
     pub(super) days: RangeInclusive<NaiveDate>,
 }
 
@@ -34,24 +34,24 @@ pub(super) fn period_parts(days: RangeInclusive<NaiveDate>, has_later_moves: boo
     let first = *days.start();
     let last = *days.end();
     if (last - first).num_days() < HALF_MONTH_DAYS.into() {
-        return vec![part(PartKind::Days, days)];
+        return vec![part(PeriodPartKind::Days, days)];
     }
 
     let mut parts = Vec::new();
     let mut months = first_of_month(first)..=last;
     if first.day0() > HALF_MONTH_DAYS {
-        parts.push(part(PartKind::Days, first..=last_of_month(first)));
+        parts.push(part(PeriodPartKind::Days, first..=last_of_month(first)));
         months = first..=last;
     } else {
-        parts.extend(first.pred_opt().map(|before| part(PartKind::DaysTakenOff, first_of_month(first)..=before)));
+        parts.extend(first.pred_opt().map(|before| part(PeriodPartKind::DaysTakenOff, first_of_month(first)..=before)));
     }
     if last.day() < HALF_MONTH_DAYS && has_later_moves {
-        parts.push(part(PartKind::Days, first_of_month(last)..=last));
+        parts.push(part(PeriodPartKind::Days, first_of_month(last)..=last));
         months = *months.start()..=first_of_month(last) - Days::new(1);
     } else {
-        parts.extend(last.succ_opt().map(|after| part(PartKind::DaysTakenOff, after..=last_of_month(last))));
+        parts.extend(last.succ_opt().map(|after| part(PeriodPartKind::DaysTakenOff, after..=last_of_month(last))));
     }
-    parts.push(part(PartKind::Months, months));
+    parts.push(part(PeriodPartKind::Months, months));
     parts
 }
 
@@ -61,9 +61,9 @@ mod tests {
 
     fn times_counted(part: &PeriodPart, day: NaiveDate) -> i32 {
         match part.kind {
-            PartKind::Months => part.days.contains(&first_of_month(day)).into(),
-            PartKind::Days => part.days.contains(&day).into(),
-            PartKind::DaysTakenOff => -i32::from(part.days.contains(&day)),
+            PeriodPartKind::Months => part.days.contains(&first_of_month(day)).into(),
+            PeriodPartKind::Days => part.days.contains(&day).into(),
+            PeriodPartKind::DaysTakenOff => -i32::from(part.days.contains(&day)),
         }
     }
 
