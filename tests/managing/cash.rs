@@ -147,3 +147,22 @@ fn the_office_counts_the_drawer_of_a_lost_till() {
         shop.close().await;
     });
 }
+
+const CLOSED_WHILE_CUT_OFF: &str = r#"{"do":"link","between":["store","hq"],"up":false}
+{"do":"close_shift","counted":"3290.00","float_left":"1000.00","approver":"9"}
+{"do":"sign_on","operator":"1","pin":"1111","at":"2026-06-03T09:00:00+03:00"}"#;
+
+#[test]
+fn a_whole_drawer_that_the_office_has_counted_gains_nothing_when_its_closing_arrives() {
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        shop.run(MORNING).await;
+        shop.run(CLOSED_WHILE_CUT_OFF).await;
+        let owner = shop.visitor("admin").await;
+        enter(&owner, "explanation", &[("about", "1/1"), ("amount", "3300")]).await.unwrap();
+        shop.run("{\"do\":\"link\",\"between\":[\"store\",\"hq\"],\"up\":true}\n{\"do\":\"settle\"}").await;
+        let page = owner.page(&format!("{PAGE}?store=S1&kind=explanation&about=1/1")).await;
+        assert!(page.contains("3,300.00") && !page.contains("4,300.00"), "{page}");
+        shop.close().await;
+    });
+}

@@ -1,29 +1,27 @@
 //! Sums by day what each cashier has done that lowers the money due or pays value out, and says when that stands out.
 
+mod rules;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::{Days, NaiveDate};
 use db::bulk::{self, UpsertSpec};
 use db::filter::SqlFilter;
 use db::{Executor, QueryExt};
-use domain::books::BookAccount;
 use domain::ids::{OperatorNumber, StoreId};
 use domain::money::Money;
-use domain::receipt::ReceiptKind;
-use domain::receipt::off::OffBy;
-use domain::tender::{NamedWay, TenderKind};
 use domain::word::{from_word, word_of};
-use messages::codec::from_body;
-use messages::v1::document::{AuditKind, CashKind, Document, ShiftClosed};
-use messages::v1::receipt::{Receipt, ReceiptLine, ReceiptTender};
+use messages::v1::document::{AuditKind, Document};
+use messages::v1::receipt::Receipt;
 use migrations::trade::{cash_movement, shift};
 use program::books::PostingAge;
 use sea_orm::{DatabaseTransaction, DbErr, FromQueryResult, Value};
-use serde::Serialize;
 use strum::VariantArray;
 use trade::receipts::{self, COLUMNS, ReceiptKey, StoredReceipt, StoredReceiptKind};
 
-use crate::cash::drawers::{DrawerId, floats_short};
+pub(crate) use self::rules::LossAction;
+use self::rules::{ReceiptAction, action_of_move, action_of_note, cards_short, is_still_owed};
+use crate::cash::drawers::{DrawerId, closed_by, floats_short};
 use crate::cash::postings::day_of_move;
 use crate::day_corrections::MovingReceipt;
 use crate::parked::PARKED;
@@ -36,130 +34,10 @@ const CASHIER_ACTION: UpsertSpec = UpsertSpec {
         &["times", "amount", "weight"],
     )
 };
-/// An action without an amount stands out if it is done this often in a day.
-const TIMES_STANDING_OUT: i64 = 10;
 const STANDING_OUT_MAX: usize = 200;
 const OF_DAY: &str = "business_day = $1 AND store = $2";
 /// Cash movements are looked for in the shifts that began this long before a day.
 const SHIFT_DAYS_MAX: Days = Days::new(7);
-
-/// Their names are stored: never rename them.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, VariantArray)]
-#[serde(rename_all = "snake_case")]
-pub(crate) enum LossAction {
-    /// It was parked, and never recalled.
-    Parked,
-    Cancelled,
-    Voided,
-    Discounted,
-    RefundedCash,
-    /// It went to a card or by a named way, and no terminal has confirmed whose that was.
-    RefundedUnconfirmed,
-    RefundedWithoutReceipt,
-    RefundedDeposit,
-    BoughtEmpties,
-    ExchangedForGiftCard,
-    /// Cash was corrected to an account, or to a card or a named way that no terminal has approved.
-    CorrectedToCard,
-    /// A card was booked by hand although the till has a terminal.
-    CardByHand,
-    /// It was sold on credit, and nobody's account was charged.
-    AnonymousCredit,
-    /// It never stands out, because a shop may get most of its money that way. Its balance shows what has not come.
-    VouchedForWay,
-    /// The terminal's slip at the closing had less than the receipts say was paid by card.
-    CardsShort,
-    /// The shift began with less than the one before had left in the drawer.
-    FloatShort,
-    PaidOut,
-    PickupWithoutReason,
-    OpenedDrawer,
-    Reprinted,
-}
-
-impl LossAction {
-    /// A cashier's day stands out from this weight on. `limit` is what a cashier of the country may usually pay out.
-    fn threshold(self, limit: Money) -> i64 {
-        use LossAction::*;
-        match self {
-            OpenedDrawer | Reprinted => TIMES_STANDING_OUT,
-            VouchedForWay => i64::MAX,
-            CardsShort | FloatShort => limit.minor() / 10,
-            Parked | ExchangedForGiftCard | CorrectedToCard | AnonymousCredit => limit.minor() / 2,
-            RefundedWithoutReceipt | RefundedDeposit | BoughtEmpties | CardByHand | PaidOut => limit.minor(),
-            Cancelled | Voided | Discounted | RefundedCash | RefundedUnconfirmed | PickupWithoutReason => {
-                limit.minor() * 2
-            }
-        }
-    }
-
-    fn is_of_ended_receipt(self) -> bool {
-        use LossAction::*;
-        !matches!(self, Parked | CardsShort | FloatShort | PaidOut | PickupWithoutReason | OpenedDrawer | Reprinted)
-    }
-
-    pub(crate) fn has_amount(self) -> bool {
-        !matches!(self, LossAction::OpenedDrawer | LossAction::Reprinted)
-    }
-}
-
-/// The goods of a customer's order or of a restaurant's check stay there, however their receipt ends.
-fn is_still_owed(receipt: &Receipt) -> bool {
-    receipt.order.is_some() || receipt.check.as_ref().is_some_and(|check| check.order != receipt.uid.0)
-}
-
-fn voided(receipt: &Receipt) -> Money {
-    let lines = receipt.lines.iter().filter(|line| line.voided).map(|line| line.amount);
-    lines.chain(receipt.reductions.iter().map(|part| part.amount)).sum()
-}
-
-fn actions_of_receipt(receipt: &Receipt) -> Vec<(LossAction, Money)> {
-    let paid = |is_meant: fn(&ReceiptTender) -> bool| -> Money {
-        receipt.tenders.iter().filter(|tender| is_meant(tender)).map(|tender| tender.amount).sum()
-    };
-    let lines = |is_meant: fn(&ReceiptLine) -> bool| -> Money {
-        receipt.lines.iter().filter(|line| !line.voided && is_meant(line)).map(|line| line.amount).sum()
-    };
-    let mut actions = vec![(LossAction::Voided, voided(receipt))];
-    // A restaurant closes the orders that a delivery site has been paid for in this way.
-    if receipt.kind == ReceiptKind::Sale && receipt.check.is_none() {
-        let on_credit = receipt.tenders.iter().filter(|paid| receipt.account_of(paid) == BookAccount::AnonymousCredit);
-        actions.push((LossAction::AnonymousCredit, on_credit.map(|paid| paid.amount).sum()));
-    }
-    match receipt.kind {
-        ReceiptKind::Sale if receipt.is_retendered => {
-            let is_unproven = |it: &ReceiptTender| it.tender != TenderKind::Cash && it.proof.is_none();
-            // One that was parked has counted for whoever took the cash out.
-            actions.extend(receipt.recalled.is_none().then(|| (LossAction::CorrectedToCard, paid(is_unproven))));
-        }
-        ReceiptKind::Sale => {
-            let parts = receipt.lines.iter().filter(|line| !line.voided).flat_map(|line| &line.off);
-            actions.extend([
-                (LossAction::Discounted, parts.filter(|off| off.by == OffBy::Hand).map(|off| off.amount).sum()),
-                (
-                    LossAction::ExchangedForGiftCard,
-                    paid(|it| it.tender == TenderKind::Exchange).min(lines(|it| it.load)),
-                ),
-                (LossAction::CardByHand, paid(|it| it.way_id() == NamedWay::CARD_BY_HAND)),
-                (LossAction::VouchedForWay, paid(|it| it.way.is_some() && it.way_id() != NamedWay::CARD_BY_HAND)),
-            ]);
-        }
-        ReceiptKind::Return if receipt.is_retendered => {}
-        ReceiptKind::Return if receipt.moves_deposit() => actions.push((LossAction::RefundedDeposit, receipt.total)),
-        ReceiptKind::Return if receipt.is_without_receipt() => {
-            let empties = lines(ReceiptLine::is_packaging_deposit);
-            actions.extend([
-                (LossAction::BoughtEmpties, empties),
-                (LossAction::RefundedWithoutReceipt, receipt.total - empties),
-            ]);
-        }
-        ReceiptKind::Return => actions.extend([
-            (LossAction::RefundedCash, paid(|it| it.tender == TenderKind::Cash)),
-            (LossAction::RefundedUnconfirmed, paid(|it| it.tender.is_cashless() && it.proof.is_none())),
-        ]),
-    }
-    actions
-}
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct ActionDay {
@@ -221,28 +99,9 @@ impl ActionBatch {
     }
 
     pub(crate) fn add_receipt(&mut self, receipt: &Receipt, kind: StoredReceiptKind, day: NaiveDate, times: i64) {
-        let actions = match kind {
-            StoredReceiptKind::Sale | StoredReceiptKind::Return => actions_of_receipt(receipt),
-            StoredReceiptKind::Cancelled if !is_still_owed(receipt) => {
-                vec![(LossAction::Cancelled, receipt.total), (LossAction::Voided, voided(receipt))]
-            }
-            StoredReceiptKind::Parked if receipt.is_retendered && receipt.recalled.is_none() => {
-                vec![(LossAction::CorrectedToCard, receipt.total)]
-            }
-            StoredReceiptKind::Cancelled | StoredReceiptKind::Parked => Vec::new(),
-        };
-        for (action, amount) in actions.into_iter().filter(|(_, amount)| amount.is_positive()) {
-            // An approval of one thing says nothing about another.
-            let approves = |right: &str| match action {
-                LossAction::Voided => right == "void_lines",
-                LossAction::Discounted => right == "discount",
-                LossAction::AnonymousCredit => right == "sell_on_credit",
-                LossAction::Cancelled => right == "cancel_receipt",
-                LossAction::CardByHand | LossAction::VouchedForWay | LossAction::ExchangedForGiftCard => false,
-                _ => receipt.kind == ReceiptKind::Return,
-            };
+        for ReceiptAction { action, amount, is_approved } in rules::of_receipt(receipt, kind) {
             let key = ActionDay { day, store: receipt.store.to_string() }.key(&receipt.operator.0, action);
-            self.add(key, times, amount, receipt.approvals.iter().any(|approval| approves(&approval.right)));
+            self.add(key, times, amount, is_approved);
         }
     }
 
@@ -332,9 +191,11 @@ impl ActionBatch {
         let select = format!("SELECT * FROM shift WHERE {OF_DAY}");
         let shifts: Vec<shift::Model> = db::sql(select, place.values()).fetch_rows(db).await?;
         for (shift, short) in floats_short(db, &shifts).await? {
-            self.add(place.key(&shift.operator, LossAction::FloatShort), 1, short, false);
+            let opener = closed_by(shift).and_then(|closed| closed.opened_by);
+            let opener = opener.as_ref().map_or(&shift.operator, |number| &number.0);
+            self.add(place.key(opener, LossAction::FloatShort), 1, short, false);
         }
-        for closed in shifts.iter().filter_map(|shift| from_body::<ShiftClosed>(shift.closing.as_ref()?).ok()) {
+        for closed in shifts.iter().filter_map(closed_by) {
             if let Some(short) = cards_short(&closed) {
                 self.add(place.key(&closed.operator.0, LossAction::CardsShort), 1, short, false);
             }
@@ -370,25 +231,6 @@ impl ActionBatch {
         }
         bulk::write(transaction, &CASHIER_ACTION, rows).await
     }
-}
-
-/// `kind` is the stored word of a movement that takes cash out.
-fn action_of_move(kind: &str, reason: &str) -> Option<LossAction> {
-    if kind == word_of(&CashKind::PaidOut) {
-        return Some(LossAction::PaidOut);
-    }
-    reason.trim().is_empty().then_some(LossAction::PickupWithoutReason)
-}
-
-fn action_of_note(kind: &str) -> Option<LossAction> {
-    if kind == word_of(&AuditKind::DrawerOpened) {
-        return Some(LossAction::OpenedDrawer);
-    }
-    (kind == word_of(&AuditKind::Reprinted)).then_some(LossAction::Reprinted)
-}
-
-fn cards_short(closed: &ShiftClosed) -> Option<Money> {
-    closed.card_difference().filter(|difference| difference.is_negative()).map(Money::abs)
 }
 
 /// Returns the day whose parked sales this document has changed.

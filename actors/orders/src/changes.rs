@@ -306,6 +306,7 @@ impl OrderBook {
             amount,
             tenders: Vec::new(),
             lines: Vec::new(),
+            corrects: None,
         };
         let with_entry = CustomerOrder { entries: vec![entry.clone()], ..order.clone() };
         if order.kind() == CustomerOrderKind::Quote && !allow_backorder {

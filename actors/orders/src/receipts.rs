@@ -81,7 +81,7 @@ impl OrderReceipt {
         let Some(entry) = self.receipt.order_entry().filter(|_| self.is_paid) else { return Ok(()) };
         let stored = records::get(transaction, self.order.id).await?;
         let mut order = stored.unwrap_or_else(|| self.to_order_without_terms());
-        let takes_from_order = self.order.step.needs_hold();
+        let takes_from_order = self.order.step.needs_hold() && entry.corrects.is_none();
         book.add_entry(transaction, &mut order, entry).await?;
         if takes_from_order && order.revision > 0 && order.is_overdrawn() {
             self.report_overdrawn(transaction, &order).await?;

@@ -19,7 +19,7 @@ use web::http_error::HttpError;
 use web::page::Page;
 use web::rights::ViewSales;
 
-use crate::list::{find_numbered, item_names};
+use crate::list::find_numbered;
 use crate::query::ReceiptSearchQuery;
 use crate::search::{PAGE_BUDGET, ReceiptFilter, SearchCursor, search};
 use crate::{LoadedReceipt, PATH, ReceiptsState, address, number};
@@ -155,7 +155,7 @@ fn purchase_row(page: &PanelPage, loaded: &LoadedReceipt) -> PanelRow {
     let moment = page.l10n.moment(receipt.at.naive_local());
     PanelRow {
         icon: "receipt",
-        title: item_names(receipt),
+        title: receipt.item_names(),
         href: loaded.address(),
         note: dotted(&[&moment, page.site.directory().store_name(receipt.store.as_str())]),
         badge: is_return.then(|| StatusBadge { text: page.l10n.word(loaded.kind.as_str()), tone: StatusTone::Info }),

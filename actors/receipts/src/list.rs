@@ -11,7 +11,6 @@ use domain::validation_error;
 use domain::word::from_word;
 use futures_util::future::try_join;
 use messages::v1::business::{Directory, TillRecord};
-use messages::v1::receipt::Receipt;
 use program::staff::Staff;
 use sea_orm::DbErr;
 use sheets::excerpt;
@@ -33,7 +32,6 @@ use crate::search::{FILE_BUDGET, KINDS, PAGE_BUDGET, SearchCursor, SearchResults
 use crate::{LoadedReceipt, PATH, ReceiptsPage, ReceiptsState, address, label, number, time_of};
 
 /// The list names this many items of each receipt.
-const ITEM_NAMES_MAX: usize = 3;
 /// A number without its store is looked up once for each store or till, at up to this many.
 const TILLS_TRIED_MAX: usize = 200;
 /// These fields are shown only when they are in use, as after a link from a report.
@@ -252,16 +250,6 @@ async fn results_table(page: &ReceiptsPage, rows: &[LoadedReceipt]) -> Result<Re
         .word("kind", |row| row.kind.as_str())
         .money("total", |row| row.receipt.total.minor())
         .text("cashier", |row| cashiers.member(&row.receipt.operator.0, time_of(&row.receipt)).name_and_number())
-        .text("items", |row| item_names(&row.receipt))
+        .text("items", |row| row.receipt.item_names())
         .table())
-}
-
-/// Returns a text such as "Milk, Bread, Tea +4".
-pub(crate) fn item_names(receipt: &Receipt) -> String {
-    let mut names = receipt.lines.iter().filter(|line| !line.voided).map(|line| line.name.as_str());
-    let first = names.by_ref().take(ITEM_NAMES_MAX).collect::<Vec<_>>().join(", ");
-    match names.count() {
-        0 => first,
-        more => format!("{first} +{more}"),
-    }
 }

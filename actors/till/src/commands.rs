@@ -163,6 +163,7 @@ impl Till {
         use TillCommand as Do;
         let Till { till_state, devices, dialogue, accounts, licensing, participants, .. } = self;
         match command {
+            Do::CheckPin { operator, pin } => till_state.identify(operator, pin).await.map(|_| TillReply::default()),
             Do::SignOn { operator, pin } => Box::pin(self.take_over(operator, pin)).await,
             Do::SignOff => till_state.sign_off().await,
             Do::Lock { break_ } => till_state.lock(break_, String::new()).await,

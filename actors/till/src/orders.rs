@@ -21,7 +21,7 @@ use messages::v1::orders::{CustomerOrderCommand, OrderInquiry, OrderInquiryAnswe
 use messages::v1::till::{TillError, TillReply};
 
 pub(crate) use self::collecting::{order_view, price_as_ordered};
-pub(crate) use self::deposits::deposit_correction;
+pub(crate) use self::deposits::{deposit_correction, follow_corrected_deposit};
 use crate::till::Till;
 use crate::till_state::{TillState, refused};
 use crate::upstream::ask;

@@ -16,7 +16,6 @@ use domain::receipt::{OpenReceipt, ReceiptEvent, ReceiptKind};
 use domain::rights::RightGrant;
 use domain::shift::Shift;
 use domain::tender::TenderKind;
-use messages::v1::document::DrawerHandover;
 use messages::v1::view::TerminalWork;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -141,12 +140,6 @@ impl TillStatus {
     /// Returns the business day of the last receipt of `shift`, which is the open one.
     pub(crate) fn day_so_far(&self, shift: &Shift) -> NaiveDate {
         self.later_day.unwrap_or(shift.business_day)
-    }
-
-    /// Where nobody says otherwise, a closing leaves as much of the `counted` cash in the drawer as the last one did.
-    pub(crate) fn usual_handover(&self, counted: Money) -> DrawerHandover {
-        let float_left = self.float_left.unwrap_or_default().min(counted).max(Money::ZERO);
-        DrawerHandover { float_left, ..DrawerHandover::default() }
     }
 
     /// Returns the payment whose terminal answer was lost, and whose sale is parked.

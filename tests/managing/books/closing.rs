@@ -45,6 +45,7 @@ fn a_receipt_that_comes_after_the_closing_is_booked_on_the_first_open_day() {
         assert!(saved.contains("booked on the first open day"), "{saved}");
         let late = owner.page("/money/closing").await;
         assert!(late.contains("Receipts 1-2") && late.contains("£60.00") && late.contains("−£40.00"), "{late}");
+        assert!(late.contains("−£500.00"), "the shift's bag has come late too: {late}");
         assert_eq!(rows(&owner, &format!("stock_vat_sales?{DECEMBER}")).await[0]["entry"], "late_receipts");
 
         owner.send_json(Method::PUT, "/api/v1/closing", &json!({ "until": "2026-11-15", "anyway": true })).await;

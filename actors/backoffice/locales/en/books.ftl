@@ -188,6 +188,7 @@ word-did-refunded-deposit = Deposits refunded
 word-did-bought-empties = Empties taken back
 word-did-exchanged-for-gift-card = Goods exchanged for gift cards
 word-did-corrected-to-card = Corrected to a payment that no terminal confirmed
+word-did-parked-correction = Began to correct a payment, and parked the sale
 word-did-card-by-hand = Cards booked by hand
 word-did-paid-out = Paid out
 word-did-pickup-without-reason = Pickups without a reason

@@ -188,6 +188,7 @@ word-did-refunded-deposit = Возвраты авансов
 word-did-bought-empties = Приём тары
 word-did-exchanged-for-gift-card = Обмен товара на подарочные карты
 word-did-corrected-to-card = Исправлено на оплату без подтверждения терминала
+word-did-parked-correction = Начато исправление оплаты, а чек отложен
 word-did-card-by-hand = Карты, проведённые вручную
 word-did-paid-out = Выплаты из кассы
 word-did-pickup-without-reason = Изъятия без причины

@@ -188,6 +188,7 @@ word-did-refunded-deposit = Повернення авансів
 word-did-bought-empties = Приймання тари
 word-did-exchanged-for-gift-card = Обмін товару на подарункові картки
 word-did-corrected-to-card = Виправлено на оплату без підтвердження термінала
+word-did-parked-correction = Розпочато виправлення оплати, а чек відкладено
 word-did-card-by-hand = Картки, проведені вручну
 word-did-paid-out = Виплати з каси
 word-did-pickup-without-reason = Вилучення без причини

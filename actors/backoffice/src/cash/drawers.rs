@@ -139,7 +139,7 @@ impl Drawer {
 
     /// Returns how much less the shift began with than was left for it. That is a loss, like a count that is short.
     pub(crate) fn float_short(&self) -> Money {
-        (self.float_found - self.float).max(Money::ZERO)
+        float_short(self.float_found, self.float)
     }
 
     fn changes(&self) -> impl Iterator<Item = Money> {
@@ -162,6 +162,10 @@ impl Drawer {
     }
 }
 
+fn float_short(found: Money, float: Money) -> Money {
+    (found - float).max(Money::ZERO)
+}
+
 fn drawer_key(till: i64, shift: i64) -> String {
     format!("{till}/{shift}")
 }
@@ -178,32 +182,26 @@ fn move_of(row: &cash_movement::Model) -> CashMove {
     CashMove { kind, amount: Money::from_minor(row.amount).abs() }
 }
 
-/// Otherwise the till has taken the expected amount for the count.
-pub(crate) fn was_counted(row: &shift::Model) -> bool {
-    #[derive(Deserialize)]
-    struct Counting {
-        #[serde(default)]
-        not_counted: bool,
-    }
-    row.closing
-        .as_deref()
-        .and_then(|body| from_body::<Counting>(body).ok())
-        .is_none_or(|counting| !counting.not_counted)
+/// Returns the document that has closed the shift. The first release did not keep it.
+pub(crate) fn closed_by(row: &shift::Model) -> Option<ShiftClosed> {
+    from_body(row.closing.as_deref()?).ok()
 }
 
 fn closing_of(row: &shift::Model, explanation: Option<CashEntry>) -> Option<DrawerClosing> {
     let at_ms = row.closed_ms?;
     let explanation = explanation.filter(|entry| entry.at_ms >= at_ms - CLOCKS_DIFFER_MS);
-    // The next shift has counted what stayed in the drawer, so the office counts only what went to the safe.
-    let recounted = explanation.as_ref().and_then(|entry| entry.amount).map(|in_bag| in_bag + float_left_by(row));
-    let closed = row.closing.as_deref().and_then(|body| from_body::<ShiftClosed>(body).ok());
+    let closed = closed_by(row);
+    let handover = closed.as_ref().map(|closed| closed.handover.clone()).unwrap_or_default();
+    // The next shift counts what stayed in a closed drawer, so the office counts only what went to the safe.
+    let uncounted = |entry: &CashEntry| if entry.is_of_whole_drawer() { Money::ZERO } else { handover.float_left };
+    let recounted = explanation.as_ref().and_then(|entry| Some(entry.amount? + uncounted(entry)));
     Some(DrawerClosing {
         at_ms,
         expected: Money::from_minor(row.counted? - row.over_short?),
         counted: recounted.or(row.counted.map(Money::from_minor))?,
-        is_counted: recounted.is_some() || was_counted(row),
+        is_counted: recounted.is_some() || closed.as_ref().is_none_or(|closed| !closed.not_counted),
         card_difference: closed.as_ref().and_then(ShiftClosed::card_difference),
-        handover: closed.map(|closed| closed.handover).unwrap_or_default(),
+        handover,
         explanation,
     })
 }
@@ -251,6 +249,7 @@ pub(super) async fn one(db: &dyn Executor, id: &DrawerId) -> Result<Option<Drawe
     Ok(assemble(db, vec![shift], movements, takings, explained).await?.pop())
 }
 
+/// It reads only that field, because pages ask it of every shift.
 fn float_left_by(row: &shift::Model) -> Money {
     #[derive(Deserialize)]
     struct HandingOver {
@@ -288,8 +287,9 @@ pub(crate) async fn floats_short<'a>(
     shifts: &'a [shift::Model],
 ) -> Result<Vec<(&'a shift::Model, Money)>, DbErr> {
     let found = floats_found(db, shifts).await?;
-    let short =
-        |row: &'a shift::Model| (row, found[&drawer_key(row.till, row.shift)] - Money::from_minor(row.drawer_float));
+    let short = |row: &'a shift::Model| {
+        (row, float_short(found[&drawer_key(row.till, row.shift)], Money::from_minor(row.drawer_float)))
+    };
     Ok(shifts.iter().map(short).filter(|(_, short)| short.is_positive()).collect())
 }
 

@@ -116,7 +116,7 @@ pub(crate) struct CashEntry {
     pub(crate) note: String,
     pub(crate) about: String,
     pub(crate) who: String,
-    /// A count or an arrival was this much above the books.
+    /// A count or an arrival was this much above the books, or the office's count of a drawer that no till had closed.
     pub(crate) difference: Option<Money>,
     pub(crate) is_void: bool,
     pub(crate) category: Option<ExpenseCategory>,
@@ -130,6 +130,11 @@ pub(crate) enum CashEntryError {
 }
 
 impl CashEntry {
+    /// The office counts all of a drawer that it takes for lost, and only the bag of one that is closed.
+    pub(crate) fn is_of_whole_drawer(&self) -> bool {
+        self.kind == CashEntryKind::Explanation && self.difference.is_some()
+    }
+
     fn of_row(row: Model) -> Result<CashEntry, DbErr> {
         let Model { id, store, at_ms, kind, amount, note, about, who, difference, is_void, day, category, tax } = row;
         let kind = from_word(&kind)
@@ -276,12 +281,16 @@ pub(crate) async fn add(
             expect_that!(errors, amount.is_none(), "amount", "bad-cash-about");
         }
         CashEntryKind::Explanation => {
-            let shift = match DrawerId::with_key(&store, &about) {
-                Some(drawer) => drawer.shift(reader).await?,
+            let id = DrawerId::with_key(&store, &about);
+            let shift = match &id {
+                Some(id) => id.shift(reader).await?,
                 None => None,
             };
             let is_closed = shift.as_ref().is_some_and(|shift| shift.closed_ms.is_some());
             let is_overdue = shift.and_then(|shift| shift.opened_ms).is_some_and(|ms| drawers::is_overdue(ms, at_ms));
+            if let Some(id) = id.filter(|_| !is_closed) {
+                expected = drawers::one(reader, &id).await?.map(|drawer| drawer.expected());
+            }
             expect_that!(errors, is_closed || is_overdue, "about", "bad-cash-drawer");
             expect_that!(errors, is_closed || !is_overdue || amount.is_some(), "amount", "bad-empty");
             expect_that!(errors, at.is_none(), "at", "bad-cash-now");

@@ -26,6 +26,11 @@ use super::safe::SafeBook;
 
 const DRAWERS_AT_ONCE: i64 = 100;
 
+/// A receipt that came late counts for the first open day, but its drawer goes by the receipt's own.
+const OWN_DAY: &str = "COALESCE(l.own_day, r.business_day)";
+const SHIFT_RECEIPTS: &str = "receipt r LEFT JOIN late_receipt l ON l.store = r.store AND l.till = r.till \
+                              AND l.sequence = r.sequence WHERE r.store = $1 AND r.till = $2 AND r.shift = $3";
+
 /// What a till does to its drawer counts for the day of the shift's last receipt before it.
 async fn day_at(
     db: &DatabaseTransaction,
@@ -37,10 +42,18 @@ async fn day_at(
     if *days.end() <= first_day {
         return Ok(first_day);
     }
-    let select = "SELECT MAX(business_day) FROM receipt WHERE store = $1 AND till = $2 AND shift = $3 AND at_ms <= $4";
+    let select = format!("SELECT MAX({OWN_DAY}) FROM {SHIFT_RECEIPTS} AND r.at_ms <= $4");
     let day: Option<Option<NaiveDate>> =
         db::sql(select, id.values().into_iter().chain([at_ms.into()])).fetch_value(db).await?;
-    Ok(day.flatten().unwrap_or(first_day).max(first_day))
+    Ok(day.flatten().unwrap_or(first_day).clamp(first_day, *days.end()))
+}
+
+/// Returns the day on which a shift began, also if it has moved to `stated` with its late receipts.
+async fn own_first_day(db: &DatabaseTransaction, id: &DrawerId, stated: NaiveDate) -> Result<NaiveDate, DbErr> {
+    let select = "SELECT MIN(l.own_day) FROM late_receipt l CROSS JOIN receipt r WHERE l.store = $1 AND l.till = $2 \
+                  AND r.store = l.store AND r.till = l.till AND r.sequence = l.sequence AND r.shift = $3";
+    let own_day: Option<Option<NaiveDate>> = db::sql(select, id.values()).fetch_value(db).await?;
+    Ok(own_day.flatten().map_or(stated, |day| day.min(stated)))
 }
 
 /// Returns `None` while the shift is not known.
@@ -59,16 +72,17 @@ pub(crate) async fn day_of_move(
 async fn post_drawer_as(db: &DatabaseTransaction, id: &DrawerId, age: PostingAge) -> Result<(), DbErr> {
     let Some(drawer) = drawers::one(db, id).await? else { return Ok(()) };
     let dated = |day, kind, amount| DatedMove { day, store: id.store.clone(), moved: BookMove::new(kind, amount) };
-    let days = drawer.first_day..=drawer.last_day;
+    let first_day = own_first_day(db, id, drawer.first_day).await?;
+    let days = first_day..=drawer.last_day;
     let mut moves = vec![
-        dated(drawer.first_day, MoveKind::Float, drawer.float_from_safe()),
-        dated(drawer.first_day, MoveKind::DrawerDifference, -drawer.float_short()),
+        dated(first_day, MoveKind::Float, drawer.float_from_safe()),
+        dated(first_day, MoveKind::DrawerDifference, -drawer.float_short()),
     ];
     for step in &drawer.moves {
         moves.push(dated(day_at(db, id, &days, step.at_ms).await?, step.moved.kind, step.moved.amount));
     }
     if let Some(closing) = &drawer.closing {
-        let day = drawer.last_day.max(drawer.first_day);
+        let day = day_at(db, id, &days, i64::MAX).await?;
         moves.push(dated(day, MoveKind::DrawerDifference, closing.counted - closing.expected));
         moves.push(dated(day, MoveKind::Closing, closing.to_safe()));
     }

@@ -35,7 +35,7 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
             Some(body) => closing_figures(&read_of(&shift, body)?),
             None => open.remove(&StoredShiftKey::of(&shift)).unwrap_or_default(),
         };
-        let is_counted = crate::cash::drawers::was_counted(&shift);
+        let is_counted = crate::cash::drawers::closed_by(&shift).is_none_or(|closed| !closed.not_counted);
         rows.push(ShiftRow { is_counted, net_sales: net_sales.remove(&StoredShiftKey::of(&shift)), shift, figures });
     }
 

@@ -76,6 +76,7 @@ pub(super) fn closing(store: &str, till: u32, shift: u32, when: &str, sales: &[R
         devices: None,
         cards: None,
         handover: Default::default(),
+        opened_by: None,
     }
 }
 

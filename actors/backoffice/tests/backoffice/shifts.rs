@@ -71,6 +71,7 @@ async fn shifts_cash_and_cancelled_receipts() {
         devices: None,
         cards: None,
         handover: Default::default(),
+        opened_by: None,
     };
     let sold = sale("S1", 1, "2026-11-25T09:15:00+03:00", TenderKind::Cash, &[("10", "2", "89.90", "10")]);
     let given_up = sale("S1", 2, "2026-11-25T09:20:00+03:00", TenderKind::Cash, &[("20", "1", "7", "22")]);

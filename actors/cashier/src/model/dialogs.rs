@@ -151,7 +151,7 @@ fn line_name(line: &ReceiptLine) -> String {
 fn confirmation(question: &Confirmation, screen: &Screen, view: &TillView, texts: &ScreenTexts) -> Dialog {
     let total = || sum(texts, "total", view.total);
     let text = |key| DialogRow::Text(texts.tr(key));
-    let cannot_print = view.printer.as_ref().is_some_and(|printer| printer.light.reason.is_some());
+    let cannot_print = view.printer_trouble().is_some();
     let (title, rows) = match question {
         Confirmation::Void { line } => {
             (texts.tr_with("ask-void", [("n", (*line).into())]), line_row(*line, view, texts).into_iter().collect())

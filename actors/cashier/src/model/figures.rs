@@ -323,12 +323,3 @@ fn labelled(texts: &ScreenTexts, key: &str, amount: Money) -> String {
 pub(crate) fn signed_total(receipt: &Receipt) -> Money {
     if receipt.kind == ReceiptKind::Return { -receipt.total } else { receipt.total }
 }
-
-/// Names the first goods of a receipt, each once.
-pub(crate) fn item_names(receipt: &Receipt) -> String {
-    const NAMES_MAX: usize = 4;
-    let mut names = Vec::from_iter(receipt.lines.iter().filter(|line| !line.voided).map(|line| line.name.as_str()));
-    names.dedup();
-    names.truncate(NAMES_MAX);
-    names.join(", ")
-}

@@ -21,6 +21,7 @@ pub struct ShiftClosing {
     pub totals: Option<Box<ShiftTotals>>,
     pub over_short: Option<Money>,
     pub causes: Vec<DrawerCause>,
+    pub cash_moves: Vec<messages::v1::till::CashMoveShown>,
     pub open_checks: Vec<OpenCheck>,
 }
 

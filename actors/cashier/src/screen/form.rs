@@ -201,6 +201,22 @@ pub(super) enum FormStep {
 }
 
 impl FormDialog {
+    /// Returns the command that checks the PIN which is keyed now, if a float is asked for after it.
+    pub(super) fn pin_check(&self) -> Option<TillCommand> {
+        let field = self.fields.get(self.at).filter(|field| field.kind == DialogFieldKind::Pin)?;
+        let operator = OperatorNumber(self.text(DialogFieldKind::Operator));
+        let pin = field.value.as_str().to_owned();
+        (self.kind == FormKind::OpenShift && !pin.is_empty()).then_some(TillCommand::CheckPin { operator, pin })
+    }
+
+    /// A keyboard replaces only a proposed amount, because other proposals are corrected key by key.
+    fn clear_proposed_amount(&mut self) {
+        let proposes_amount = matches!(self.kind, FormKind::Handover(_) | FormKind::Deposit | FormKind::RefundDeposit);
+        if proposes_amount && self.is_replaceable {
+            self.clear();
+        }
+    }
+
     pub(super) fn key(&mut self, key: KeyEvent) -> FormStep {
         let last = self.fields.len() - 1;
         let kind = self.kind;
@@ -272,9 +288,8 @@ impl Screen {
         form.date_order = self.date_order;
         let is_part_of_payment =
             matches!(form.kind, FormKind::Gift { .. } | FormKind::Burn | FormKind::Buyer { is_on_payment: true });
-        let proposes_amount = matches!(form.kind, FormKind::Handover(_) | FormKind::Deposit | FormKind::RefundDeposit);
-        if proposes_amount && form.is_replaceable && matches!(key.code, KeyCode::Char(_)) && !self.scripted {
-            form.clear();
+        if matches!(key.code, KeyCode::Char(_)) && !self.scripted {
+            form.clear_proposed_amount();
         }
         let empty = form.fields.get(form.at).is_none_or(|field| field.value.is_empty());
         let step = if key.code == KeyCode::Esc && empty && !self.scripted { FormStep::Leave } else { form.key(key) };

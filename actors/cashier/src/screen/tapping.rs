@@ -179,7 +179,9 @@ impl Screen {
         {
             form.at = form.fields.len() - 1;
         }
-        self.pressed(view, KeyCode::Enter.into())
+        let pin_check = self.open_form_mut(view).and_then(|form| form.pin_check());
+        let effect = self.pressed(view, KeyCode::Enter.into());
+        effect.or_else(|| self.send_by_hand(pin_check?))
     }
 
     /// Esc would first dismiss a refusal, and then clear a field. A button that says Back must go back.

@@ -9,6 +9,7 @@
 //! - CO-3 Only an open order or layaway reserves goods, and only those that were not handed over.
 
 mod booking;
+mod payments;
 mod summary;
 mod terms;
 
@@ -24,7 +25,6 @@ use crate::ids::StoreId;
 use crate::money::Money;
 use crate::quantity::Quantity;
 use crate::receipt::Tender;
-use crate::refund::Refundable;
 use crate::rounding;
 use crate::sale_error::SaleError;
 
@@ -85,6 +85,9 @@ pub struct OrderEntry {
     /// The money moved in these ways, net of change.
     pub tenders: Vec<Tender>,
     pub lines: Vec<CollectedLine>,
+    /// A deposit whose tender was keyed wrongly is refunded and taken again. Both entries name it here.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub corrects: Option<Uuid>,
 }
 
 impl OrderEntry {
@@ -202,40 +205,6 @@ impl CustomerOrder {
             CustomerOrderKind::Layaway => beyond_rest,
             CustomerOrderKind::Order | CustomerOrderKind::Quote => held.min(self.rest(&[]) - rest).max(beyond_rest),
         }
-    }
-
-    /// Returns the payments to which the deposit can go back. Goods were paid for by the cards' payments first.
-    pub fn refundable(&self) -> Refundable {
-        let of_kind = |kind| self.entries.iter().filter(move |entry| entry.kind == kind);
-        let paid = of_kind(OrderEntryKind::Deposit).flat_map(|entry| entry.tenders.iter().cloned());
-        let mut left = Refundable::new(paid, Money::ZERO);
-        for refund in of_kind(OrderEntryKind::Refund).flat_map(|entry| &entry.tenders) {
-            left.deduct_refund(refund);
-        }
-        let paid_outside: Money =
-            self.entries.iter().filter(|entry| entry.receipt.is_none()).map(OrderEntry::change_of_deposit).sum();
-        let used: Money = of_kind(OrderEntryKind::Collection).map(|entry| entry.amount).sum();
-        left.deduct(None, used - paid_outside.max(Money::ZERO));
-        left
-    }
-
-    /// Returns the deposit that this receipt has taken, while the order holds all of it in the ways that it was paid.
-    pub fn correctable_deposit(&self, receipt: Uuid) -> Option<&OrderEntry> {
-        let entry = self.entries.iter().find(|entry| entry.id == receipt && entry.kind == OrderEntryKind::Deposit)?;
-        let mut left = self.refundable();
-        let is_held = |paid: &Tender| {
-            let before = left.total();
-            left.deduct_refund(paid);
-            before - left.total() == paid.amount
-        };
-        (entry.amount <= self.deposit() && entry.tenders.iter().all(is_held)).then_some(entry)
-    }
-
-    /// Returns the payments at tills that make up the next `used` of the deposit. Money from elsewhere is used first.
-    pub fn payments_for(&self, used: Money) -> Vec<Tender> {
-        let mut at_tills = self.refundable();
-        let from_elsewhere = (self.deposit() - at_tills.total()).max(Money::ZERO);
-        at_tills.deduct(None, used - from_elsewhere)
     }
 
     /// Refuses an order that is done with, and a quote whose last day has passed.

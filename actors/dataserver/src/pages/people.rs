@@ -236,14 +236,17 @@ async fn render(
     page.render(&title, PATH, &Html(sales + &body.render().map_err(HttpError::internal)?))
 }
 
+/// Finds the visitor's archived cashier who gave up `number` at the time `left`.
+fn archived<'a>(page: &StaffPage, known: &'a Staff, number: &str, left: Option<i64>) -> Option<&'a FormerOperator> {
+    let mut holders = known.archived().filter(|(held, _)| *held == number).map(|(_, holder)| holder);
+    holders.find(|holder| Some(holder.until_ms) == left && page.principal.stores.cover(&holder.stores))
+}
+
 /// Somebody who comes back gets their own number while it is free.
 async fn proposed_operator(page: &StaffPage, query: &PeopleQuery) -> Result<Value, HttpError> {
-    let known = Staff::with_numbers(&page.reader, [query.number.as_str()]).await.map_err(failed)?;
-    let is_meant =
-        |holder: &FormerOperator| Some(holder.until_ms) == query.left && page.principal.stores.cover(&holder.stores);
-    let Some((number, FormerOperator { name, role, stores, until_ms, .. })) =
-        known.archived().find(|(_, holder)| is_meant(holder))
-    else {
+    let number = query.number.as_str();
+    let known = Staff::with_numbers(&page.reader, [number]).await.map_err(failed)?;
+    let Some(FormerOperator { name, role, stores, until_ms, .. }) = archived(page, &known, number, query.left) else {
         return Ok(json!({ "number": staff::next_number(page).await?, "stores": page.principal.stores.0 }));
     };
     let is_free = known.member(number, WorkTime::At(*until_ms)).replaced_after.is_none();
@@ -322,10 +325,8 @@ pub async fn change(page: StaffPage, FormBody(mut form): FormBody<Lenient<Operat
 async fn returning_operator(page: &StaffPage, was: &str) -> Result<Option<(OperatorNumber, i64)>, HttpError> {
     let Some((left, number)) = was.split_once('/') else { return Ok(None) };
     let known = Staff::with_numbers(&page.reader, [number]).await.map_err(failed)?;
-    let mut own =
-        known.archived().filter(|(held, holder)| *held == number && page.principal.stores.cover(&holder.stores));
-    let found = own.find(|(_, holder)| holder.until_ms.to_string() == left);
-    Ok(found.map(|(_, holder)| (OperatorNumber(number.to_owned()), holder.until_ms)))
+    let found = archived(page, &known, number, left.parse().ok());
+    Ok(found.map(|holder| (OperatorNumber(number.to_owned()), holder.until_ms)))
 }
 
 /// A taken number is reported before a refused `lookup`, since its holder may work in somebody else's store.

@@ -56,7 +56,7 @@ pub enum RowEdit {
         from: OperatorNumber,
         to: OperatorNumber,
     },
-    /// Whoever gave up the number `from` at this time works on with `to`.
+    /// The person who gave up the number `from` at `until_ms` works on with `to`.
     ContinueOperator {
         from: OperatorNumber,
         until_ms: i64,

@@ -143,10 +143,42 @@ fn a_deposit_has_its_tender_corrected_once_and_cannot_be_taken_back_as_a_return(
 {"do":"return","of":"@paid","lines":[],"tender":"cash","approver":"9","expect":{"error.code":"money_not_returned"}}
 {"do":"collect","order":"@o"}
 {"do":"pay","id":"sold","tender":"cash","amount":"249.00"}
-{"do":"correct_tender","sequence":4,"tender":"cash","approver":"9","expect":{"error.code":"not_correctable"}}
 {"do":"return","of":"@sold","lines":[],"tender":"card","approver":"9","expect":{"receipt.tenders.0.amount":"100.00"}}
 {"do":"find_order","text":"@o","expect":{"order.status":"collected","order.deposit":"0.00"}}
 {"do":"close_shift","counted":"5000.00","expect":{"over_short":"0.00"}}
+"#,
+    );
+}
+
+#[test]
+fn a_deposit_that_is_used_and_refunded_is_corrected_whole_and_its_goods_go_back_to_the_right_tender() {
+    check(
+        r#"
+{"do":"sell","code":"COFFEE"}
+{"do":"place_order","id":"o","customer":{"name":"Ann"},"deposit":"100.00"}
+{"do":"pay","tender":"cash","amount":"100.00"}
+{"do":"refund_deposit","order":"@o","amount":"30.00","approver":"9"}
+{"do":"pay","tender":"cash","amount":"30.00"}
+{"do":"collect","order":"@o"}
+{"do":"pay","id":"sold","tender":"cash","amount":"279.00"}
+{"do":"correct_tender","sequence":2,"tender":"card","approver":"9","expect":{"receipt.tenders.0.tender":"card","returned.total":"100.00"}}
+{"do":"find_order","text":"@o","expect":{"order.status":"collected","order.deposit":"0.00"}}
+{"do":"return","of":"@sold","lines":[],"tender":"card","approver":"9","expect":{"receipt.tenders.0.tender":"card","receipt.tenders.0.amount":"70.00"}}
+{"do":"close_shift","counted":"4970.00","expect":{"over_short":"0.00"}}
+"#,
+    );
+}
+
+#[test]
+fn a_card_that_has_had_a_part_of_its_deposit_back_is_not_corrected() {
+    check(
+        r#"
+{"do":"sell","code":"COFFEE"}
+{"do":"place_order","id":"o","customer":{"name":"Ann"},"deposit":"100.00"}
+{"do":"pay","tender":"card","amount":"100.00"}
+{"do":"refund_deposit","order":"@o","amount":"30.00","approver":"9"}
+{"do":"pay","tender":"card","amount":"30.00"}
+{"do":"correct_tender","sequence":2,"tender":"cash","approver":"9","expect":{"error.code":"not_correctable"}}
 "#,
     );
 }

@@ -65,8 +65,7 @@ impl Devices {
         self.print_coupons(till_state, &receipt).await?;
         self.slips.extend(copies_of_slips(till_state, &receipt).await?);
 
-        let note = till_state.audit(AuditKind::Reprinted, receipt.sequence.to_string(), format!("copy {copy}"));
-        let note = note.map(|note| AuditNoted { receipt: Some(receipt.uid), amount: Some(receipt.total), ..note });
+        let note = reprint_note(till_state, &receipt, receipt.sequence.to_string(), format!("copy {copy}"));
         let printed = TillChanges::of(vec![JournalRecord::Reprinted { sequence: receipt.sequence, copy }]).noting(note);
         till_state.commit(permitted.and(TillChanges { reprinted: Some(receipt.sequence), ..printed })).await?;
         Ok(TillReply { receipt: Some(Box::new(receipt)), notes: vec![format!("copy {copy}")], ..TillReply::default() })
@@ -79,15 +78,12 @@ impl Devices {
         receipt: Receipt,
     ) -> Result<TillReply, TillError> {
         let permitted = till_state.permit(RightRequest::Right(TillRight::Reprint)).await?;
-        let paper = PrintContext { copy: Some(1), ..self.paper(till_state) };
-        let document = receipt_text::receipt(&till_state.section(), &receipt, &paper);
-        self.print(till_state, PrinterJob { document, ..PrinterJob::default() }).await?;
+        let job = PrinterJob { subject: PrintSubject::Other, ..self.receipt_job(till_state, &receipt, Some(1)) };
+        self.print(till_state, job).await?;
 
-        let note =
-            till_state.audit(AuditKind::Reprinted, format!("{}-{}", receipt.till, receipt.sequence), "copy".to_owned());
-        let note = note.map(|note| AuditNoted { receipt: Some(receipt.uid), amount: Some(receipt.total), ..note });
-        let printed = TillChanges::of(vec![JournalRecord::Reprinted { sequence: receipt.sequence, copy: 1 }]);
-        till_state.commit(permitted.and(printed.noting(note))).await?;
+        let number = format!("{}-{}", receipt.till, receipt.sequence);
+        let note = reprint_note(till_state, &receipt, number, "copy".to_owned());
+        till_state.commit(permitted.and(TillChanges::default().noting(note))).await?;
         Ok(TillReply { receipt: Some(Box::new(receipt)), ..TillReply::default() })
     }
 
@@ -306,6 +302,11 @@ impl Devices {
         };
         printed.map_err(|error| refused(SaleError::Printer(error)))
     }
+}
+
+fn reprint_note(till_state: &TillState, receipt: &Receipt, number: String, reason: String) -> Option<AuditNoted> {
+    let note = till_state.audit(AuditKind::Reprinted, number, reason)?;
+    Some(AuditNoted { receipt: Some(receipt.uid), amount: Some(receipt.total), ..note })
 }
 
 /// Returns the slips that terminals sent for a receipt, each marked as a copy.

@@ -6,6 +6,7 @@ use chrono::TimeDelta;
 use domain::ids::OperatorNumber;
 use domain::sale_error::SaleError;
 use domain::shift::{SHIFT_MAX, Shift};
+use messages::v1::document::DrawerHandover;
 use messages::v1::till::{TillError, TillReply};
 
 use crate::shift::operations::{begin_operation, check_journal, close_stray_shift, require_store_not_older};
@@ -83,7 +84,7 @@ impl Till {
             approver: None,
             open_checks: Vec::new(),
             cards: None,
-            handover: self.till_state.status().usual_handover(counted),
+            handover: DrawerHandover::usual(self.till_state.status().float_left, counted),
         };
         check_journal(&mut self.till_state).await?;
         Box::pin(begin_operation(&mut self.till_state, &mut self.devices, operation)).await.map(drop)

@@ -81,7 +81,7 @@ async fn begin_collection(till_state: &mut TillState, number: String) -> Result<
     if let Some(exemption) = order.terms.exemption.clone() {
         draft.decide(&ReceiptInput::Exempt(Some(exemption))).map_err(refused)?;
     }
-    let task = OrderTask { step: OrderStep::Collection, order };
+    let task = OrderTask::new(OrderStep::Collection, order);
     draft.decide(&ReceiptInput::ForOrder(Box::new(task))).map_err(refused)?;
     till_state.commit(TillChanges::of(draft.records)).await
 }

@@ -8,10 +8,10 @@ use domain::rights::TillRight;
 use domain::sale_error::SaleError;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
-use messages::v1::receipt::Receipt;
+use messages::v1::receipt::{Receipt, ending};
 use messages::v1::till::{TillError, TillReply};
 
-use super::{hold_order, own_order};
+use super::{by_number, hold_order, own_order};
 use crate::returns::refunds::{cash_of, permit_other_way};
 use crate::sale::draft::ReceiptDraft;
 use crate::sale::goods::money_line;
@@ -24,8 +24,7 @@ use receipt_text::MoneyLine;
 impl Till {
     pub(super) async fn open_deposit(&mut self, order: CustomerOrder, amount: Money) -> Result<TillReply, TillError> {
         order.check_deposit(amount, self.till_state.now().date_naive()).map_err(refused)?;
-        let draft =
-            draft(&self.till_state, OrderTask { step: OrderStep::Deposit, order }, amount, DepositPurpose::Payment)?;
+        let draft = draft(&self.till_state, OrderTask::new(OrderStep::Deposit, order), amount)?;
         self.till_state.commit(TillChanges::of(draft.records)).await?;
         Ok(self.dialogue.added(&self.till_state, Some(1)))
     }
@@ -36,14 +35,7 @@ impl Till {
         let order = own_order(till_state, number).await?;
         let amount = amount.unwrap_or_else(|| order.deposit());
         order.check_refund(amount).map_err(refused)?;
-
-        let mut draft =
-            draft(till_state, OrderTask { step: OrderStep::Refund, order }, amount, DepositPurpose::Payment)?;
-        let permitted = till_state.permit_payout(TillRight::ReturnByReceipt, amount).await?;
-        for event in noted_grants(&permitted) {
-            draft.note(event);
-        }
-        till_state.commit(permitted.and(TillChanges::of(draft.records))).await?;
+        begin_refund(till_state, OrderTask::new(OrderStep::Refund, order), amount, TillChanges::default()).await?;
         Ok(self.dialogue.added(till_state, Some(1)))
     }
 
@@ -55,7 +47,7 @@ impl Till {
         if tender.kind.needs_terminal() && !self.devices.has_terminal(tender.kind) {
             return Err(refused(SaleError::NoTerminal));
         }
-        let mut left = task.order.refundable();
+        let mut left = task.refundable();
         for paid in receipt.tenders() {
             left.deduct_refund(paid);
         }
@@ -86,14 +78,9 @@ impl Till {
     ) -> Result<TillReply, TillError> {
         let DepositCorrection { order, entry } = deposit;
         let till_state = &mut self.till_state;
-        let task = OrderTask { step: OrderStep::Refund, order };
-        let mut draft = draft(till_state, task, entry.amount, DepositPurpose::Correction)?;
         till_state.shift()?.decide_drawer(cash_of(&entry.tenders)).map_err(refused)?;
-        let permitted = till_state.permit_payout(TillRight::ReturnByReceipt, entry.amount).await?;
-        for event in noted_grants(&permitted) {
-            draft.note(event);
-        }
-        till_state.commit(permitted.and(TillChanges::of(draft.records)).and(linked)).await?;
+        let task = OrderTask { step: OrderStep::Refund, order, corrects: Some(entry.id) };
+        begin_refund(till_state, task, entry.amount, linked).await?;
         hold_order(till_state).await?;
 
         // Cash is rounded, so it comes last.
@@ -107,6 +94,20 @@ impl Till {
     }
 }
 
+async fn begin_refund(
+    till_state: &mut TillState,
+    task: OrderTask,
+    amount: Money,
+    linked: TillChanges,
+) -> Result<(), TillError> {
+    let mut draft = draft(till_state, task, amount)?;
+    let permitted = till_state.permit_payout(TillRight::ReturnByReceipt, amount).await?;
+    for event in noted_grants(&permitted) {
+        draft.note(event);
+    }
+    till_state.commit(permitted.and(TillChanges::of(draft.records)).and(linked)).await
+}
+
 /// A deposit whose tender was keyed wrongly.
 pub(crate) struct DepositCorrection {
     order: CustomerOrder,
@@ -117,12 +118,12 @@ impl DepositCorrection {
     pub(crate) fn taken_again(&self, till_state: &TillState) -> Result<ReceiptDraft, TillError> {
         let mut order = self.order.clone();
         order.entries.retain(|entry| entry.id != self.entry.id);
-        let task = OrderTask { step: OrderStep::Deposit, order };
-        draft(till_state, task, self.entry.amount, DepositPurpose::Correction)
+        let task = OrderTask { step: OrderStep::Deposit, order, corrects: Some(self.entry.id) };
+        draft(till_state, task, self.entry.amount)
     }
 }
 
-/// Returns `None` if `sale` has taken no deposit. One that was refunded or used since cannot be corrected.
+/// Returns `None` if `sale` has taken no deposit.
 pub(crate) async fn deposit_correction(
     till_state: &TillState,
     sale: &Receipt,
@@ -133,22 +134,20 @@ pub(crate) async fn deposit_correction(
     Ok(Some(DepositCorrection { order, entry }))
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum DepositPurpose {
-    Payment,
-    Correction,
+/// The deposit that `sale` has used may have been corrected since. A till that is cut off goes by the receipt.
+pub(crate) async fn follow_corrected_deposit(till_state: &TillState, sale: &mut Receipt) {
+    let Some(collected) = sale.order.as_deref_mut().filter(|order| !order.paid_by.is_empty()) else { return };
+    let order = by_number(till_state, collected.number.clone()).await.ok();
+    if let Some(payments) = order.and_then(|order| order.corrected_payments_of(sale.uid.0)) {
+        collected.paid_by = payments.iter().map(ending::tender).collect();
+    }
 }
 
-fn draft(
-    till_state: &TillState,
-    task: OrderTask,
-    amount: Money,
-    purpose: DepositPurpose,
-) -> Result<ReceiptDraft, TillError> {
+fn draft(till_state: &TillState, task: OrderTask, amount: Money) -> Result<ReceiptDraft, TillError> {
     let kind = if task.step == OrderStep::Refund { ReceiptKind::Return } else { ReceiptKind::Sale };
     let mut opening = till_state.opening(kind, till_state.signed_on()?.number.clone(), None)?;
     opening.of_fiscal = None;
-    opening.is_retendered = purpose == DepositPurpose::Correction;
+    opening.is_retendered = task.corrects.is_some();
 
     let mut line = money_line(till_state, MoneyLine::Deposit(&task.order.number), amount);
     line.traits.is_advance = true;

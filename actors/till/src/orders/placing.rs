@@ -116,7 +116,7 @@ fn ordered_lines(sale: &OpenReceipt) -> Result<Vec<OrderedLine>, SaleError> {
 fn placement(till_state: &TillState, sale: &OpenReceipt, order: &CustomerOrder) -> Result<TillChanges, TillError> {
     let at = order.placed_at;
     let name = order.terms.customer.name.clone();
-    let task = OrderTask { step: OrderStep::Placement, order: order.clone() };
+    let task = OrderTask::new(OrderStep::Placement, order.clone());
     let mut draft = ReceiptDraft { receipt: sale.clone(), records: Vec::new() };
     draft.decide(&ReceiptInput::ForOrder(Box::new(task))).map_err(refused)?;
     draft.decide(&ReceiptInput::Park { at, name: name.clone() }).map_err(refused)?;

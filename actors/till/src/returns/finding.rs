@@ -94,7 +94,7 @@ pub(crate) fn fiscal_code(text: &str) -> Result<FiscalCode, TillError> {
 async fn load_sale(till_state: &TillState, by: &SaleBy, text: &str) -> Result<FoundReceipt, TillError> {
     let own = own_sale(till_state, by).await.map_err(read_error)?;
     let upstream = ask_upstream(till_state, by).await;
-    let (receipt, returned) = match (own, upstream) {
+    let (mut receipt, returned) = match (own, upstream) {
         // Returns at other tills count too, but an unreachable store does not hold up the customer.
         (Some(own), Ok(Some(found))) if own.uid == found.receipt.uid => (own, found.returned),
         // A piece with a serial number has come back, and another till has sold it again.
@@ -118,6 +118,7 @@ async fn load_sale(till_state: &TillState, by: &SaleBy, text: &str) -> Result<Fo
             }));
         }
     };
+    Box::pin(crate::orders::follow_corrected_deposit(till_state, &mut receipt)).await;
     with_own_returns(till_state, receipt, returned).await
 }
 

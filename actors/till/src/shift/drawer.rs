@@ -4,10 +4,12 @@ use std::collections::{HashMap, HashSet};
 
 use db::Executor;
 use domain::drawer::{DrawerEntry, DrawerSale, TerminalInvolvement};
+use domain::ids::ReceiptId;
 use domain::money::Money;
 use domain::receipt::{ReceiptEvent, ReceiptKind};
 use domain::tender::TenderKind;
 use messages::v1::receipt::Receipt;
+use messages::v1::till::CashMoveShown;
 use sea_orm::DbErr;
 
 use crate::counter::Devices;
@@ -23,6 +25,7 @@ const PAGE_ROWS: u64 = 500;
 /// A receipt is a place in the order of things until its end has been read.
 enum ShiftStep {
     Entry(DrawerEntry),
+    Moved(CashMoveShown),
     Receipt { sequence: u64, terminal: TerminalInvolvement },
 }
 
@@ -33,6 +36,12 @@ pub(crate) async fn shift_entries(till_state: &TillState, devices: &Devices) -> 
     let reader = &till_state.database.reader;
     let read = async { with_receipts(reader, read_steps(reader, terminal).await?).await };
     read.await.inspect_err(|error| tracing::error!(%error, "the shift's journal cannot be read")).unwrap_or_default()
+}
+
+/// Returns nothing if the journal cannot be read. The shift's totals have their sums.
+pub(crate) async fn cash_moves(till_state: &TillState) -> Vec<CashMoveShown> {
+    let steps = read_steps(&till_state.database.reader, TerminalInvolvement::default()).await.unwrap_or_default();
+    steps.into_iter().filter_map(|step| if let ShiftStep::Moved(moved) = step { Some(moved) } else { None }).collect()
 }
 
 async fn read_steps(reader: &dyn Executor, terminal: TerminalInvolvement) -> Result<Vec<ShiftStep>, DbErr> {
@@ -50,8 +59,8 @@ async fn read_steps(reader: &dyn Executor, terminal: TerminalInvolvement) -> Res
                     Some(FiscalOperation::OpenShift { float, .. }) => {
                         steps.push(ShiftStep::Entry(DrawerEntry::Float(float)));
                     }
-                    Some(FiscalOperation::MoveCash { amount, .. }) => {
-                        steps.push(ShiftStep::Entry(DrawerEntry::Moved(amount)));
+                    Some(FiscalOperation::MoveCash { amount, reason, kind }) => {
+                        steps.push(ShiftStep::Moved(CashMoveShown { kind, amount, reason }));
                     }
                     Some(FiscalOperation::CloseShift { .. }) | None => {}
                 },
@@ -92,7 +101,8 @@ async fn with_receipts(reader: &dyn Executor, steps: Vec<ShiftStep>) -> Result<V
             let receipt = &ended.receipt;
             sales_by_uid.insert(receipt.uid, (receipt.sequence, receipt.total));
             // A sale that was returned whole, as by a correction of its tender, has left nothing in the drawer.
-            if let Some((sale, total)) = receipt.of.and_then(|of| sales_by_uid.get(&of))
+            let corrected_deposit = receipt.order.as_ref().and_then(|order| order.corrects).map(ReceiptId);
+            if let Some((sale, total)) = receipt.of.or(corrected_deposit).and_then(|of| sales_by_uid.get(&of))
                 && *total == receipt.total
                 && ended.is_closed()
             {
@@ -104,6 +114,7 @@ async fn with_receipts(reader: &dyn Executor, steps: Vec<ShiftStep>) -> Result<V
 
     let entry = |step| match step {
         ShiftStep::Entry(entry) => Some(entry),
+        ShiftStep::Moved(moved) => Some(DrawerEntry::Moved(moved.amount)),
         ShiftStep::Receipt { sequence, .. } if undone.contains(&sequence) => None,
         ShiftStep::Receipt { sequence, terminal } => Some(match entries_by_receipt.remove(&sequence)? {
             DrawerEntry::Sale(sale) => DrawerEntry::Sale(DrawerSale { terminal, ..sale }),

@@ -14,7 +14,9 @@ use domain::rights::{RightRequest, TillRight};
 use domain::sale_error::SaleError;
 use domain::shift::{CLOCKS_DIFFER_MAX, Shift};
 use link::requests::{BusinessDayRpc, NilBody, PlainText, ProgramRpc, StoreTimeRpc, ask_above, is_ahead};
-use messages::v1::document::{AuditKind, CashKind, CashMoved, Document, ShiftClosed, ShiftOpened, ShiftTotals};
+use messages::v1::document::{
+    AuditKind, CashKind, CashMoved, Document, DrawerHandover, ShiftClosed, ShiftOpened, ShiftTotals,
+};
 use messages::v1::requests::{AskBusinessDay, BusinessDay};
 use messages::v1::settings::CashRules;
 use messages::v1::till::{CountedCash, OpenCheck, Printout, TillError, TillPrompt, TillReply};
@@ -170,7 +172,8 @@ pub(crate) async fn close_shift(
     if not_counted && !is_overdue {
         return Err(refused(SaleError::NotCounted));
     }
-    let uncounted = || CountedCash { handover: till_state.status().usual_handover(expected), ..expected.into() };
+    let uncounted =
+        || CountedCash { handover: DrawerHandover::usual(till_state.status().float_left, expected), ..expected.into() };
     let CountedCash { amount: counted, pieces, cards, handover } = counted.unwrap_or_else(uncounted);
     check_counted(counted)?;
     check_counted(cards.unwrap_or_default().abs())?;
@@ -246,7 +249,7 @@ pub(crate) async fn close_remotely(
         approver: None,
         open_checks,
         cards: None,
-        handover: till_state.status().usual_handover(counted),
+        handover: DrawerHandover::usual(till_state.status().float_left, counted),
     };
     begin_operation(till_state, devices, operation).await
 }
@@ -273,7 +276,14 @@ pub(crate) async fn count(
     let denominations = &till_state.section::<CashRules>().denominations;
     let check = DrawerCheck { entries: &entries, counted, over_short, is_counted_by_pieces, denominations };
     let causes = likely_causes(&check);
-    Ok(TillReply { over_short: Some(over_short), causes, totals: Some(Box::new(totals)), ..TillReply::default() })
+    let cash_moves = super::drawer::cash_moves(till_state).await;
+    Ok(TillReply {
+        over_short: Some(over_short),
+        causes,
+        cash_moves,
+        totals: Some(Box::new(totals)),
+        ..TillReply::default()
+    })
 }
 
 pub(crate) async fn report_x(
@@ -468,6 +478,7 @@ fn operation_document(
             let operator = signed_on.unwrap_or(&shift.operator).clone();
             let over_short = shift.over_short(counted);
             let totals = wire::totals(shift, till_state.head());
+            let opened_by = Some(shift.operator.clone()).filter(|opener| *opener != operator);
             Document::ShiftClosed(Box::new(ShiftClosed {
                 store,
                 till,
@@ -482,6 +493,7 @@ fn operation_document(
                 devices: begun.devices,
                 cards,
                 handover,
+                opened_by,
             }))
         }
     };

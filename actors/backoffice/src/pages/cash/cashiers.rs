@@ -101,7 +101,7 @@ fn documents_of(day: &StandingOut) -> String {
         }
         Some(CardsShort) => return link(&reports::path("four_way"), &arguments, None),
         Some(FloatShort) => return link(&reports::path("shifts"), &arguments, None),
-        Some(Parked) => "parked",
+        Some(Parked | ParkedCorrection) => "parked",
         Some(Cancelled) => "cancelled",
         Some(Voided) => "with_voids",
         Some(Discounted) => "with_discounts",

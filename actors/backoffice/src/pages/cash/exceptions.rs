@@ -61,8 +61,8 @@ fn column_of(action: LossAction) -> Option<usize> {
         Discounted => Some(2),
         Parked => Some(3),
         PaidOut => Some(4),
-        BoughtEmpties | CorrectedToCard | CardByHand | AnonymousCredit | VouchedForWay | CardsShort | FloatShort
-        | PickupWithoutReason | OpenedDrawer | Reprinted => None,
+        BoughtEmpties | CorrectedToCard | ParkedCorrection | CardByHand | AnonymousCredit | VouchedForWay
+        | CardsShort | FloatShort | PickupWithoutReason | OpenedDrawer | Reprinted => None,
     }
 }
 

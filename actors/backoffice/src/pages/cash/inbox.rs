@@ -93,7 +93,8 @@ fn place_of(page: &CashPage, entry: &CashEntry) -> String {
 
 /// Says how a count or an arrival has compared with the books.
 pub(super) fn difference_title(page: &CashPage, entry: &CashEntry) -> Option<String> {
-    let result = over_or_short(page, entry.difference.filter(|difference| !difference.is_zero())?);
+    let difference = entry.difference.filter(|difference| !difference.is_zero() && !entry.is_of_whole_drawer())?;
+    let result = over_or_short(page, difference);
     let key = if entry.kind == CashEntryKind::Count { "cash-safe-differs" } else { "cash-arrival-differs" };
     Some(page.l10n.tr_with(key, [("result", result.into())]))
 }

@@ -202,7 +202,7 @@ impl CashView<'_> {
         if closed_until.is_some_and(|until| entry.day <= until) {
             return StatusBadge { text: self.page.tr("cash-saved-late"), tone: StatusTone::Warning };
         }
-        let key = if entry.difference.is_some() { "cash-agrees" } else { "cash-saved" };
+        let key = if entry.difference == Some(Money::ZERO) { "cash-agrees" } else { "cash-saved" };
         StatusBadge { text: self.page.tr(key), tone: StatusTone::Good }
     }
 

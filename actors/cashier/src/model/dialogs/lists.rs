@@ -6,7 +6,7 @@ use messages::v1::view::TillView;
 use tui::model::{Dialog, DialogRow};
 
 use super::{NARROW, WIDE, line_name, orders, sum, warning_dialog};
-use crate::model::figures::{item_names, paid_by, signed_total};
+use crate::model::figures::{paid_by, signed_total};
 use crate::screen::{
     ListChoices, ListDialog, ListPurpose, RECEIPT_SCOPES, ReceiptsDialog, ReturnDialog, Screen, SearchDialog,
 };
@@ -148,7 +148,7 @@ pub(super) fn receipts(dialog: &ReceiptsDialog, texts: &ScreenTexts) -> Dialog {
             texts.day_and_time(receipt.at.naive_local()),
             receipt.till,
             receipt.sequence,
-            item_names(receipt)
+            receipt.item_names()
         ),
         right: texts.money(signed_total(receipt)),
         chosen: index == dialog.at,

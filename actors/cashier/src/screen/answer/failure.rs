@@ -76,7 +76,10 @@ impl Screen {
     /// Clears only the fields that must be typed again after a refusal.
     fn clear_refused_fields(&mut self, command: &TillCommand, failure: &CommandFailure) {
         let about_pin = matches!(failure, CommandFailure::Till(error) if error.code().contains("pin"));
-        if let TillCommand::SignOn { operator, .. } | TillCommand::OpenShift { operator, .. } = command {
+        if let TillCommand::SignOn { operator, .. }
+        | TillCommand::CheckPin { operator, .. }
+        | TillCommand::OpenShift { operator, .. } = command
+        {
             let lacks_number = operator.0.is_empty() && failure_code(failure) == "unknown_operator";
             self.sign_on.clear_from(if lacks_number { DialogFieldKind::Operator } else { DialogFieldKind::Pin });
         }

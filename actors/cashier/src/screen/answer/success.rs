@@ -1,6 +1,7 @@
 //! Shows the result of a command that has succeeded: the next page, a notice or a report.
 
 use domain::receipt::ReceiptKind;
+use messages::v1::document::DrawerHandover;
 use messages::v1::receipt::Receipt;
 use messages::v1::till::{CountedCash, TerminalNotice, TillCommand, TillReply};
 use messages::v1::view::TillView;
@@ -134,6 +135,7 @@ impl Screen {
             | TillCommand::Lock { .. } => self.overlay.page = ScreenPage::Base,
 
             TillCommand::ChangeQuantity { .. }
+            | TillCommand::CheckPin { .. }
             | TillCommand::Paper { .. }
             | TillCommand::Whole(_)
             | TillCommand::Permit(_)
@@ -258,17 +260,9 @@ impl CashierOverlay {
     fn show_receipts(&mut self, purpose: ListPurpose, reply: TillReply) {
         let mut receipts = reply.receipts.unwrap_or_default();
         if purpose == ListPurpose::CorrectTender {
-            let returned = Vec::from_iter(receipts.iter().filter_map(|receipt| receipt.of));
-            // The refund of a deposit names its order, and no receipt.
-            let refunds = Vec::from_iter(
-                receipts.iter().filter(|it| it.is_retendered && it.kind == ReceiptKind::Return).cloned(),
-            );
-            let order_of = |receipt: &Receipt| receipt.order.as_ref().map(|order| (order.id, order.amount));
-            let is_corrected = |deposit: &Receipt| {
-                refunds.iter().any(|refund| refund.sequence > deposit.sequence && order_of(refund) == order_of(deposit))
-            };
-            receipts.retain(|receipt| receipt.kind == ReceiptKind::Sale && !returned.contains(&receipt.uid));
-            receipts.retain(|receipt| !(receipt.moves_deposit() && is_corrected(receipt)));
+            let undoes = |receipt: &Receipt| receipt.of.map(|of| of.0).or_else(|| receipt.order.as_ref()?.corrects);
+            let undone = Vec::from_iter(receipts.iter().filter_map(undoes));
+            receipts.retain(|receipt| receipt.kind == ReceiptKind::Sale && !undone.contains(&receipt.uid.0));
         }
         if receipts.is_empty() {
             self.refuse("nothing_to_print", None);
@@ -297,9 +291,9 @@ impl CashierOverlay {
         let closes_shift = matches!(&self.page, ScreenPage::Count(dialog) if dialog.closing);
         if closes_shift {
             let mut counted = counted.clone();
-            counted.handover.float_left = view.float_left.unwrap_or_default().min(counted.amount);
-            let totals = reply.totals.clone();
-            let closing = ShiftClosing { counted, totals, over_short, causes, open_checks: reply.open_checks.clone() };
+            counted.handover = DrawerHandover::usual(view.float_left, counted.amount);
+            let TillReply { totals, cash_moves, open_checks, .. } = reply.clone();
+            let closing = ShiftClosing { counted, totals, over_short, causes, cash_moves, open_checks };
             self.page = ScreenPage::Ask(Confirmation::CloseShift(Box::new(closing)));
         } else {
             self.report(InfoDialog::Count { counted: counted.amount, over_short, causes });

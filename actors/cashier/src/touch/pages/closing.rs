@@ -3,7 +3,8 @@
 use askama::Template;
 use domain::money::Money;
 use domain::tender::TenderKind;
-use messages::v1::document::ShiftTotals;
+use messages::v1::document::{CashKind, ShiftTotals};
+use messages::v1::till::CashMoveShown;
 use tui::tap::ScreenTap;
 
 use super::button::key_tap;
@@ -13,6 +14,8 @@ use crate::screen::ShiftClosing;
 use crate::texts::ScreenTexts;
 use crate::texts::causes::{cause_receipts, cause_sentence};
 
+/// More movements of cash than this are shown as two sums.
+const MOVES_LISTED_MAX: usize = 6;
 const USUAL_REASONS: [&str; 4] =
     ["closing-wrong-change", "closing-keyed-wrongly", "closing-not-keyed", "closing-not-known"];
 
@@ -73,13 +76,36 @@ fn verdict(source: &PageSource<'_>, difference: Money) -> Verdict {
     }
 }
 
+fn move_row(source: &PageSource<'_>, moved: &CashMoveShown) -> TotalRow {
+    let key = match moved.kind {
+        CashKind::Loan => "menu-loan",
+        CashKind::Pickup => "menu-pickup",
+        CashKind::PaidIn => "report-cash-in",
+        CashKind::PaidOut => "report-cash-out",
+    };
+    let mut row = row(source, key, moved.amount);
+    if !moved.reason.is_empty() {
+        row.label = format!("{}: {}", row.label, moved.reason);
+    }
+    row
+}
+
+/// Returns how much more the terminal's slip has than the receipts, if both are known.
+fn card_difference(closing: &ShiftClosing) -> Option<Money> {
+    Some(closing.counted.cards? - closing.totals.as_ref()?.charged_by(TenderKind::Card))
+}
+
 fn cash_panel(source: &PageSource<'_>, closing: &ShiftClosing) -> FigurePanel {
     let mut rows = Vec::new();
     if let Some(totals) = &closing.totals {
         let taken = totals.cash_expected - totals.float - totals.cash_in + totals.cash_out;
-        let moved = [("report-cash-in", totals.cash_in), ("report-cash-out", -totals.cash_out)];
         rows.extend([row(source, "report-float", totals.float), row(source, "closing-taken", taken)]);
-        rows.extend(moved.into_iter().filter(|(_, sum)| !sum.is_zero()).map(|(key, sum)| row(source, key, sum)));
+        if (1..=MOVES_LISTED_MAX).contains(&closing.cash_moves.len()) {
+            rows.extend(closing.cash_moves.iter().map(|moved| move_row(source, moved)));
+        } else {
+            let moved = [("report-cash-in", totals.cash_in), ("report-cash-out", -totals.cash_out)];
+            rows.extend(moved.into_iter().filter(|(_, sum)| !sum.is_zero()).map(|(key, sum)| row(source, key, sum)));
+        }
         rows.push(TotalRow { class: "total", ..row(source, "cash-expected", totals.cash_expected) });
     }
     rows.push(row(source, "counted", closing.counted.amount));
@@ -93,7 +119,7 @@ fn card_panel(source: &PageSource<'_>, closing: &ShiftClosing) -> Option<FigureP
     let taken = taken.filter(|taken| !taken.is_zero() || on_slip.is_some());
     let sums = [("closing-taken", taken), ("closing-on-slip", on_slip)];
     let rows = Vec::from_iter(sums.into_iter().filter_map(|(key, sum)| Some(row(source, key, sum?))));
-    let verdict = on_slip.zip(taken).map(|(on_slip, taken)| verdict(source, on_slip - taken));
+    let verdict = card_difference(closing).map(|difference| verdict(source, difference));
     (!rows.is_empty()).then(|| FigurePanel { icon: "card", title: source.texts.tr("field-cards"), rows, verdict })
 }
 
@@ -160,11 +186,11 @@ pub(super) fn side(source: &PageSource<'_>, closing: &ShiftClosing, message: Opt
     floats.extend(amounts.into_iter().map(|amount| choice(source.price(amount), amount)));
     floats.push(source.button("closing-other-float", &key_tap("f")).class("choice tall"));
 
-    let cards = card_panel(source, closing).and_then(|panel| panel.verdict).filter(|verdict| verdict.tone != "is-good");
-    let cards = cards.map(|verdict| format!("{}: {}", texts.tr("field-cards"), verdict.text));
+    let cards = card_difference(closing).filter(|difference| !difference.is_zero());
+    let cards = cards.map(|difference| format!("{}: {}", texts.tr("field-cards"), verdict(source, difference).text));
     let over_limit = closing.is_over_limit(&source.screen.shop.cash).then(|| texts.tr("closing-over-limit"));
     let bag = if handover.bag.is_empty() { texts.tr("closing-bag") } else { handover.bag.clone() };
-    let cannot_print = view.printer.as_ref().is_some_and(|printer| printer.light.reason.is_some());
+    let cannot_print = view.printer_trouble().is_some();
     html(&ClosingSide {
         texts: *texts,
         title: texts.tr("closing-to-safe"),

@@ -3,7 +3,6 @@
 use askama::Template;
 use domain::dish::DishRole;
 use domain::money::Money;
-use domain::reason::ReasonKind;
 use domain::receipt::ReceiptKind;
 use domain::rounding::share;
 use domain::tender::{TenderKind, Wallet};
@@ -211,8 +210,7 @@ struct PaymentSide {
 }
 
 fn deliveries(source: &PageSource<'_>) -> Vec<TouchButton> {
-    let trouble = source.view.printer.as_ref().and_then(|printer| printer.light.reason.as_ref());
-    let has_printer = trouble.is_none_or(|reason| reason.kind != ReasonKind::NoneHere);
+    let has_printer = source.view.has_printer();
     let chosen = match source.screen.touch.delivery {
         ReceiptDelivery::Print | ReceiptDelivery::None if !has_printer => ReceiptDelivery::None,
         ReceiptDelivery::Print if source.view.counter.is_paperless => ReceiptDelivery::None,

@@ -1,7 +1,6 @@
 //! The page on which receipts are searched. The chosen one stands where the open sale usually does.
 
 use askama::Template;
-use domain::reason::ReasonKind;
 use domain::receipt::ReceiptKind;
 use domain::text::masked;
 use messages::v1::receipt::{Receipt, ReceiptTender};
@@ -12,7 +11,7 @@ use super::keyboard::{TouchKeyboard, letters_of};
 use super::lines::{ShownLine, TotalRow, lines_of_closed};
 use super::{PageSource, TouchButton, TouchMessage, capitalised, html, icon};
 use crate::actions::CashierAction;
-use crate::model::figures::{item_names, paid_by, signed_total};
+use crate::model::figures::{paid_by, signed_total};
 use crate::screen::{RECEIPT_SCOPES, ReceiptAction, ReceiptsDialog};
 use crate::texts::ScreenTexts;
 
@@ -75,7 +74,7 @@ pub(super) fn work(source: &PageSource<'_>, dialog: &ReceiptsDialog) -> String {
             tap: tap_json(&ScreenTap::Row(place)),
             time: texts.time(receipt.at.time()),
             title: title(texts, receipt),
-            goods: item_names(receipt),
+            goods: receipt.item_names(),
             paid: Vec::from_iter(receipt.tenders.iter().map(|paid| tender_name(texts, paid))).join(", "),
             total: source.price(signed_total(receipt)),
             is_current: place == dialog.at,
@@ -105,8 +104,6 @@ pub(super) fn work(source: &PageSource<'_>, dialog: &ReceiptsDialog) -> String {
 pub(super) fn side(source: &PageSource<'_>, dialog: &ReceiptsDialog, message: Option<TouchMessage>) -> String {
     let PageSource { view, texts, .. } = source;
     let chosen = dialog.chosen();
-    let trouble = view.printer.as_ref().and_then(|printer| printer.light.reason.as_ref());
-    let has_printer = trouble.is_none_or(|reason| reason.kind != ReasonKind::NoneHere);
     let button = |action: ReceiptAction, key| {
         let suits = chosen.is_some_and(|receipt| action.suits(receipt, view));
         source.button(key, &key_tap(&format!("F{}", action.key()))).disabled_if(!suits)
@@ -116,7 +113,7 @@ pub(super) fn side(source: &PageSource<'_>, dialog: &ReceiptsDialog, message: Op
         button(ReceiptAction::GiftReceipt, "receipts-gift").icon("gift"),
     ];
     let correct = button(ReceiptAction::CorrectTender, "receipts-correct").icon("card");
-    let buttons = papers.into_iter().filter(|_| has_printer).chain([correct]);
+    let buttons = papers.into_iter().filter(|_| view.has_printer()).chain([correct]);
 
     let mut totals = Vec::new();
     if let Some(receipt) = chosen {

@@ -5,10 +5,12 @@
 
 use super::PriceVat;
 use serde::{Deserialize, Serialize};
+use uuid::Uuid;
 
 use super::{NewLine, OpenReceipt, ReceiptEvent, Tender};
 use crate::customer_order::{AwaitedLine, CollectedLine, CustomerOrder};
 use crate::money::Money;
+use crate::refund::Refundable;
 use crate::sale_error::SaleError;
 use crate::tender::TenderKind;
 
@@ -41,6 +43,21 @@ pub struct OrderTask {
     pub step: OrderStep,
     /// This is the order as it was before the receipt.
     pub order: CustomerOrder,
+    /// The receipt is one of the two that correct the tender of this deposit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub corrects: Option<Uuid>,
+}
+
+impl OrderTask {
+    pub fn new(step: OrderStep, order: CustomerOrder) -> OrderTask {
+        OrderTask { step, order, corrects: None }
+    }
+
+    /// Returns the payments to which its refund can go. A correction takes back just what was keyed.
+    pub fn refundable(&self) -> Refundable {
+        let wrong = self.order.entries.iter().find(|entry| Some(entry.id) == self.corrects);
+        wrong.map_or_else(|| self.order.refundable(), |entry| Refundable::new(entry.tenders.clone(), Money::ZERO))
+    }
 }
 
 impl Tender {

@@ -258,6 +258,9 @@ pub struct ShiftClosed {
     pub cards: Option<Money>,
     #[serde(default, skip_serializing_if = "DrawerHandover::is_empty")]
     pub handover: DrawerHandover,
+    /// It is set if somebody else than `operator` has opened the shift.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub opened_by: Option<OperatorNumber>,
 }
 
 /// What a cashier says of the counted cash when the shift closes.
@@ -273,6 +276,12 @@ pub struct DrawerHandover {
 }
 
 impl DrawerHandover {
+    /// Where nobody says otherwise, a closing leaves as much of the `counted` cash in the drawer as the last one did.
+    pub fn usual(left_last: Option<Money>, counted: Money) -> DrawerHandover {
+        let float_left = left_last.unwrap_or_default().min(counted).max(Money::ZERO);
+        DrawerHandover { float_left, ..DrawerHandover::default() }
+    }
+
     pub fn is_empty(&self) -> bool {
         *self == DrawerHandover::default()
     }

@@ -129,6 +129,9 @@ pub struct ReceiptOrder {
     /// Only the receipt that places the order has them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub terms: Option<CustomerOrderTerms>,
+    /// The receipt is one of the two that correct the tender of the deposit which this receipt has taken.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub corrects: Option<Uuid>,
 }
 
 impl Receipt {
@@ -153,6 +156,7 @@ impl Receipt {
             amount: order.amount,
             tenders: if order.step.moves_only_money() { self.net_tenders() } else { Vec::new() },
             lines: order.lines.clone(),
+            corrects: order.corrects,
         })
     }
 

@@ -327,6 +327,17 @@ pub struct ReturnedLine {
 }
 
 impl Receipt {
+    /// Names its first goods, as in "Milk, Bread, Tea +4".
+    pub fn item_names(&self) -> String {
+        const NAMES_MAX: usize = 3;
+        let mut names = self.lines.iter().filter(|line| !line.voided).map(|line| line.name.as_str());
+        let first = Vec::from_iter(names.by_ref().take(NAMES_MAX)).join(", ");
+        match names.count() {
+            0 => first,
+            more => format!("{first} +{more}"),
+        }
+    }
+
     /// Reads the column `body` of a table `receipt`, compressed or not.
     pub fn from_stored(stored: &[u8]) -> Result<Receipt, codec::BodyError> {
         codec::stored::from_stored(stored)

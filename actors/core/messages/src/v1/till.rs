@@ -52,6 +52,11 @@ pub enum TillCommand {
         operator: OperatorNumber,
         pin: String,
     },
+    /// Refuses a wrong PIN, so that nobody counts a float in vain. It signs nobody on.
+    CheckPin {
+        operator: OperatorNumber,
+        pin: String,
+    },
     SignOff,
     /// Lock the till and keep its receipt. The same operator or a supervisor unlocks it with `SignOn`.
     Lock {
@@ -370,6 +375,14 @@ pub struct ReturnLine {
     pub quantity: Quantity,
 }
 
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CashMoveShown {
+    pub kind: super::document::CashKind,
+    /// It is below zero for cash that was taken out.
+    pub amount: Money,
+    pub reason: String,
+}
+
 /// The result of a command. Fields that do not apply to it are `None`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TillReply {
@@ -390,6 +403,9 @@ pub struct TillReply {
     /// These may explain the difference of a count, the likeliest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub causes: Vec<DrawerCause>,
+    /// A count lists what was put into the drawer and taken out of it, the oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub cash_moves: Vec<CashMoveShown>,
     /// An attendant has done this at a self-checkout.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attended: Option<AttendantTask>,

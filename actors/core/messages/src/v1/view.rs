@@ -3,7 +3,7 @@
 use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime};
 use domain::ids::{OperatorNumber, StoreId, TillId};
 use domain::money::Money;
-use domain::reason::Reason;
+use domain::reason::{Reason, ReasonKind};
 use domain::receipt::ReceiptKind;
 use domain::receipt::fiscal::{Buyer, CorrectionBasis};
 use domain::rights::RightRequest;
@@ -187,6 +187,17 @@ pub enum FiscalWarning {
     StorageExpires(NaiveDate),
     /// The device says so in these words.
     NeedsService(String),
+}
+
+impl TillView {
+    /// Says why nothing can be printed now.
+    pub fn printer_trouble(&self) -> Option<&Reason> {
+        self.printer.as_ref()?.light.reason.as_ref()
+    }
+
+    pub fn has_printer(&self) -> bool {
+        self.printer_trouble().is_none_or(|reason| reason.kind != ReasonKind::NoneHere)
+    }
 }
 
 /// The receipt printer of a till on which no fiscal device prints.

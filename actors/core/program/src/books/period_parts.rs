@@ -27,8 +27,8 @@ fn last_of_month(day: NaiveDate) -> NaiveDate {
     day.with_day(day.num_days_in_month().into()).unwrap_or(day)
 }
 
-/// Of the first and the last month, either the days within the period are read or the others are taken off, whichever
-/// are fewer. Days after the period cost nothing unless it `has_later_moves`.
+/// The first and the last month are read by their days within the period, or whole and less their other days, whichever
+/// reads fewer. Days after the period cost nothing unless it `has_later_moves`.
 pub(super) fn period_parts(days: RangeInclusive<NaiveDate>, has_later_moves: bool) -> Vec<PeriodPart> {
     let part = |kind, days| PeriodPart { kind, days };
     let first = *days.start();

@@ -243,6 +243,7 @@ impl Till {
             devices: None,
             cards: None,
             handover: Default::default(),
+            opened_by: None,
         })));
         self.documents
     }

@@ -174,10 +174,12 @@ fn add_order(ended: &mut v1::Receipt, receipt: &OpenReceipt, task: &OrderTask) {
         deposit: Money::ZERO,
         balance: Money::ZERO,
         terms: (task.step == OrderStep::Placement).then(|| order.terms.clone()),
+        corrects: task.corrects,
     }));
     order.entries.extend(ended.order_entry());
     if let Some(said) = &mut ended.order {
-        said.deposit = order.deposit();
+        // A correction may take back a deposit that is used, until its second receipt.
+        said.deposit = order.deposit().max(Money::ZERO);
         said.balance = order.balance();
     }
 }
