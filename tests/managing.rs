@@ -6,6 +6,7 @@ mod connections;
 mod console;
 mod counting;
 mod crawl;
+mod customers;
 mod feature_reports;
 mod finding_receipts;
 mod forms;

@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on stops where it stands")]
 
 mod camera;
+mod customers;
 mod kills;
 mod looks;
 mod lost_line;

@@ -18,9 +18,11 @@ use exchange::settings::ExchangeSettings;
 use futures_util::FutureExt;
 use licence::module_source::ModuleSource;
 use link::notifier::Notifier;
+use link::requests::AddCustomersRpc;
 use messages::v1::exchange::FileIntake;
 use processing::book_lease::LeaseCandidate;
 use processing::commands::AccountsCommand;
+use processing::contacts::ContactPublisher;
 use processing::intake::CustomerIntake;
 use processing::ledger_writer::{LedgerFactory, LedgerWriter};
 use processing::machine::root::{Root, RootPolicy};
@@ -66,12 +68,16 @@ pub fn all() -> Vec<Feature<HqDeps>> {
             promotions::register(context, deps.published.clone())
         })
         .commands::<promotions::commands::PromotionsCommand>(),
+        program::records::feature::<promotions::customer_price_lists::CustomerPriceList, _>(),
         Feature::new(stock::RECOVERY, stock_ledger).commands::<stock::commands::StockCommand>(),
-        Feature::new(orders::RECOVERY, |context, _| {
+        Feature::new(orders::RECOVERY, |context, deps: &HqDeps| {
+            let accounts = deps.accounts.clone();
             orders::register(
                 context,
                 |db, store, items| stock::on_hand(db, store, items).boxed(),
                 |db, owner, receipt| processing::day_sums::owed_until(db, owner, receipt).boxed(),
+                Arc::new(move |contact| processing::contacts::find_id(accounts.clone(), contact).boxed()),
+                &deps.published,
             )
         }),
         Feature::new(restaurant_office::receiving::RECOVERY, crate::restaurant_losses::register),
@@ -265,8 +271,16 @@ impl exchange::commands::NodeSelector for AtOffice {
 }
 
 fn accounts(context: &mut NodeContext, deps: &HqDeps) -> Registration {
+    let contacts = ContactPublisher {
+        database: context.database.clone(),
+        root: deps.accounts.clone(),
+        published: deps.published.clone(),
+        added: Notifier::new(),
+    };
+    context.requests.route::<AddCustomersRpc>(contacts.clone());
     if deps.settings.does(ProcessRole::Root) {
         accounts_root(context, deps)?;
+        context.tree.child(contacts.task());
         processing::recovery::take_part(context, &deps.accounts);
     }
 
@@ -289,6 +303,7 @@ fn accounts(context: &mut NodeContext, deps: &HqDeps) -> Registration {
 /// | `accounts/ticks` | everything in accounts that depends on time | restarted |
 /// | `accounts/port` | takes plain transfers, if the settings open it | restarted; programs connect again |
 /// | `accounts/events` | tells webhooks of changed customers | restarted; goes on from its last block |
+/// | `accounts/contacts` | takes in new customers, and publishes all | restarted; goes on with those that wait |
 /// | `accounts/day-sums` | sums debts, and posts what moved without a receipt | restarted; goes on from its last block |
 /// | `accounts/tiers` | moves customers up and down by what they bought | restarted; checks all customers again |
 fn accounts_root(context: &mut NodeContext, deps: &HqDeps) -> anyhow::Result<()> {

@@ -49,6 +49,7 @@ impl MigratorTrait for TillMigrator {
             link::m20261128_recovery::Migration::boxed(),
             till::m20261227_compact_till::Migration::boxed(),
             link::m20270103_gaps::Migration::boxed(),
+            till::m20270106_new_customers::Migration::boxed(),
         ]
     }
 }
@@ -66,6 +67,7 @@ impl MigratorTrait for CatalogueMigrator {
             till::m20261226_offers::Migration::boxed(),
             till::m20261227_business::Migration::boxed(),
             till::m20261231_pictures::Migration::boxed(),
+            till::m20270106_customers::Migration::boxed(),
         ]
     }
 }
@@ -143,6 +145,7 @@ impl MigratorTrait for ServerMigrator {
             trade::m20270105_books::Migration::boxed(),
             stock::m20270105_one_closing::Migration::boxed(),
             processing::m20270105_account_days::Migration::boxed(),
+            orders::m20270106_order_customers::Migration::boxed(),
         ]
     }
 }

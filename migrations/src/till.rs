@@ -9,6 +9,8 @@ pub(crate) mod m20261226_offers;
 pub(crate) mod m20261227_business;
 pub(crate) mod m20261227_compact_till;
 pub(crate) mod m20261231_pictures;
+pub(crate) mod m20270106_customers;
+pub(crate) mod m20270106_new_customers;
 
 pub mod dataset_cursor;
 pub mod journal;

@@ -163,6 +163,7 @@ fn a_whole_drawer_that_the_office_has_counted_gains_nothing_when_its_closing_arr
         shop.run("{\"do\":\"link\",\"between\":[\"store\",\"hq\"],\"up\":true}\n{\"do\":\"settle\"}").await;
         let page = owner.page(&format!("{PAGE}?store=S1&kind=explanation&about=1/1")).await;
         assert!(page.contains("3,300.00") && !page.contains("4,300.00"), "{page}");
+        assert!(page.contains("In drawers</dt><dd>0.00"), "the office has taken the float too: {page}");
         shop.close().await;
     });
 }

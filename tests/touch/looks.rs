@@ -74,7 +74,12 @@ fn every_kind_of_touch_page_is_accessible_and_fits() {
             inspection.check(&page("the sale"), "li + .chosen").await;
             inspection.tablet.tap(".field").await;
             inspection.check(&page("the search"), ".keyboard").await;
-            inspection.tablet.tap_all(&[".answers .btn", ".go"]).await;
+            inspection.tablet.tap_all(&[".answers .btn", ".person"]).await;
+            inspection.check(&page("the customers"), ".customers").await;
+            inspection.tablet.press(["F2".to_owned()]).await;
+            inspection.check(&page("a new customer"), ".sheet:not(:has(.customers))").await;
+            inspection.tablet.press(["Escape".to_owned()]).await;
+            inspection.tablet.tap(".go").await;
             inspection.check(&page("the payment"), ".tenders").await;
             inspection.tablet.tap(".quick .btn:last-child").await;
             inspection.check(&page("the change"), ".ask .figure").await;

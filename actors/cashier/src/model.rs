@@ -134,6 +134,7 @@ pub(crate) fn keys_of(stage: ScreenStage, shop: &ShopKeys) -> Vec<(String, &'sta
         ScreenStage::Asking | ScreenStage::Form | ScreenStage::Count => GO_ON,
         ScreenStage::Menu | ScreenStage::List | ScreenStage::QuickKeys => CHOOSE,
         ScreenStage::Search => &[("Enter", "key-choose"), ("Esc", "key-back")],
+        ScreenStage::Customers => &[("Enter", "key-choose"), ("F2", "key-new-customer"), ("Esc", "key-back")],
         ScreenStage::Receipts => {
             &[("F8", "key-refund"), ("F6", "key-print"), ("F5", "key-gift-receipt"), ("F7", "key-correct")]
         }

@@ -7,6 +7,7 @@ mod answer;
 mod causes;
 mod closing;
 mod count;
+mod customers;
 mod form;
 mod form_layout;
 mod host;
@@ -54,6 +55,8 @@ use typing::{PendingLookup, TypingState};
 
 pub use closing::{HandoverField, ShiftClosing};
 pub use count::CountDialog;
+pub(crate) use customers::NEW_CUSTOMER_KEY;
+pub use customers::{CustomerUse, CustomersDialog};
 pub use form::{DialogField, FormDialog};
 pub(crate) use form_layout::FormLayout;
 pub use form_layout::{DialogFieldKind, FormKind};
@@ -291,6 +294,7 @@ impl Screen {
             ScreenStage::Back => self.key_on_return(key),
             ScreenStage::Search => self.key_on_search(key),
             ScreenStage::Receipts => self.key_on_receipts(view, key),
+            ScreenStage::Customers => self.key_on_customers(view, key),
             ScreenStage::Count => self.key_on_count(key),
             ScreenStage::QuickKeys => self.key_on_quick_keys(key),
             ScreenStage::Report => self.key_on_report(key),
@@ -335,6 +339,10 @@ impl Screen {
             ScreenStage::Form => return self.scan_on_form(data),
             ScreenStage::Back => return self.scan_on_return(data),
             ScreenStage::Receipts => return self.send_scanned(TillCommand::FindSale { text: data }),
+            ScreenStage::Customers => {
+                let ScreenPage::Customers(dialog) = &self.overlay.page else { return None };
+                return self.send_scanned(dialog.scanned(data));
+            }
             ScreenStage::Sale => {}
             // A new item changes the total, so clear the typed amount.
             ScreenStage::Payment { begun: false } => self.entry.clear(),

@@ -208,3 +208,8 @@ impl ScreenTexts {
         words.join(" ")
     }
 }
+
+pub(crate) fn capitalised(text: &str) -> String {
+    let mut letters = text.chars();
+    letters.next().map(|first| first.to_uppercase().chain(letters).collect()).unwrap_or_default()
+}

@@ -14,9 +14,9 @@ use runtime::clock::Clock;
 use sea_orm::{DatabaseTransaction, DbErr};
 use serde::Serialize;
 
-use crate::ports::{OwedUntil, StockOnHand};
+use crate::ports::{CustomerFinder, OwedUntil, StockOnHand};
 use crate::records::{self, OrderStage};
-use crate::reservations;
+use crate::{customers, reservations};
 
 #[derive(Debug)]
 pub(crate) enum OrderBookError {
@@ -55,6 +55,7 @@ pub(crate) struct OrderBook {
     pub(crate) directory: DirectoryCache,
     pub(crate) on_hand: StockOnHand,
     pub(crate) owed_until: OwedUntil,
+    pub(crate) find_customer: CustomerFinder,
 }
 
 #[derive(Serialize)]
@@ -75,6 +76,7 @@ pub(crate) async fn lock(transaction: &DatabaseTransaction) -> Result<(), DbErr>
 /// Reports tell money that moved outside the tills from the rest.
 pub(crate) fn stored_kind(entry: &OrderEntry) -> &'static str {
     match (entry.kind, &entry.receipt) {
+        (OrderEntryKind::Deposit, _) if entry.corrects.is_some() => "deposit_corrected",
         (OrderEntryKind::Deposit, Some(_)) => "deposit",
         (OrderEntryKind::Deposit, None) => "deposit_outside",
         (OrderEntryKind::Refund, Some(_)) => "refund",
@@ -123,10 +125,14 @@ impl OrderBook {
 
     /// Writes the order's terms and all that follows from them and its entries, and tells the webhooks.
     pub(crate) async fn save(&self, transaction: &DatabaseTransaction, order: &CustomerOrder) -> Result<(), DbErr> {
+        let mut order = order.clone();
+        let customer_key = customers::follow_record(transaction, &mut order).await?;
+        let order = &order;
         let view = order.view();
         let upsert = "INSERT INTO customer_order \
-            (id, number, store, stage, placed_ms, due, deposit, words, fingerprint, body, summary) \
-            VALUES ($1, $2, $3, $4, $5, $6, $7, $8, '', $9, $10) ON CONFLICT (id) DO UPDATE SET \
+            (id, number, store, stage, placed_ms, due, deposit, words, fingerprint, body, summary, customer, customer_key) \
+            VALUES ($1, $2, $3, $4, $5, $6, $7, $8, '', $9, $10, $11, $12) ON CONFLICT (id) DO UPDATE SET \
+            customer = excluded.customer, customer_key = excluded.customer_key, \
             number = excluded.number, store = excluded.store, stage = excluded.stage, placed_ms = excluded.placed_ms, \
             due = excluded.due, deposit = excluded.deposit, words = excluded.words, body = excluded.body, \
             summary = excluded.summary";
@@ -141,6 +147,8 @@ impl OrderBook {
             records::search_words(&[&order.number, &order.terms.reference], &order.terms.customer).into(),
             to_json(&records::without_entries(order)).into(),
             to_json(&view.summary).into(),
+            order.terms.customer.id.as_str().into(),
+            customer_key.into(),
         ];
         db::sql(upsert, values).execute(transaction).await?;
         reservations::replace(transaction, order).await?;

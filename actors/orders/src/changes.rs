@@ -25,7 +25,7 @@ use uuid::Uuid;
 use crate::book::{OrderBook, OrderBookError};
 use crate::pricing::{OrderCatalogue, OrderRequest};
 use crate::records::{self, without_entries};
-use crate::{RECOVERY, holds, reservations};
+use crate::{RECOVERY, customers, holds, reservations};
 
 const REDO: &str = "customer_order";
 const COUNTER: &str = "customer_order";
@@ -150,6 +150,7 @@ impl OrderBook {
         request: &OrderRequest,
     ) -> Result<CustomerOrder, OrderBookError> {
         let fingerprint = Uuid::new_v5(&id, to_json(request).as_bytes());
+        let known_customer = (self.find_customer)(request.customer.to_contact()).await;
         let now = self.now_at(store.as_str());
         let transaction = self.begin().await?;
         if let Some(placed) = records::get(&transaction, id).await? {
@@ -158,8 +159,11 @@ impl OrderBook {
             return if is_repeat { Ok(placed) } else { Err(validation_error!("", "bad-key-reused").into()) };
         }
 
-        let catalogue = OrderCatalogue::read(&transaction, store, now, &request.lines).await?;
-        let terms = catalogue.terms(request, None)?;
+        let customer_id = Some(&request.customer.id).filter(|id| !id.is_empty()).or(known_customer.as_ref());
+        let customer_id = customer_id.map_or("", String::as_str);
+        let catalogue = OrderCatalogue::read(&transaction, store, now, &request.lines, customer_id).await?;
+        let mut terms = catalogue.terms(request, None)?;
+        customers::identify(&transaction, &mut terms.customer, known_customer).await?;
         let order = CustomerOrder {
             id,
             number: counters::next(&transaction, COUNTER, BEFORE_FIRST_NUMBER).await?.to_string(),
@@ -195,8 +199,14 @@ impl OrderBook {
         let now = self.now_at(store.as_str());
         let transaction = self.begin().await?;
         let before = records::get(&transaction, id).await?.ok_or(OrderBookError::Unknown)?;
-        let catalogue = OrderCatalogue::read(&transaction, store, now, &request.lines).await?;
-        let terms = catalogue.terms(request, Some(&before))?;
+        let customer = if request.customer.id.is_empty() { &before.terms.customer } else { &request.customer };
+        let catalogue = OrderCatalogue::read(&transaction, store, now, &request.lines, &customer.id).await?;
+        let mut terms = catalogue.terms(request, Some(&before))?;
+        if terms.customer.id.is_empty() {
+            terms.customer.id.clone_from(&before.terms.customer.id);
+        } else if terms.customer.id != before.terms.customer.id {
+            customers::identify(&transaction, &mut terms.customer, None).await?;
+        }
         if terms == before.terms {
             return Ok(before);
         }

@@ -45,6 +45,7 @@ impl OrderBook {
         if let Some(receipt) = inquiry.after {
             self.wait_for(receipt).await?;
         }
+        self.name_waiting().await?;
         match inquiry.about {
             OrderInquiryKind::Find { text } => self.find(store, text.trim()).await,
             OrderInquiryKind::Hold { order, version, receipt, receipt_number } => {

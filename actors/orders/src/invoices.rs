@@ -101,6 +101,7 @@ pub(crate) fn seller(directory: &Directory, store: &StoreId) -> OrderCustomer {
     let profile = directory.profile(store);
     let registered = directory.business.as_ref().map(|business| business.address.clone());
     OrderCustomer {
+        id: String::new(),
         name: profile.business_name.unwrap_or(profile.name),
         phone: profile.phone,
         email: String::new(),

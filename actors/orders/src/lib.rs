@@ -16,6 +16,7 @@
 
 mod book;
 mod changes;
+mod customers;
 mod holds;
 mod inquiries;
 mod invoices;
@@ -41,7 +42,7 @@ use web::texts::Texts;
 
 use crate::book::OrderBook;
 use crate::inquiries::UPSTREAM_TIMEOUT;
-use crate::ports::{OwedUntil, StockOnHand};
+use crate::ports::{CustomerFinder, OwedUntil, StockOnHand};
 
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "orders",
@@ -54,7 +55,13 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
 static TEXTS: LazyLock<Texts> = web::locales!("orders.ftl");
 
 /// Runs at the head office.
-pub fn register(context: &mut NodeContext, on_hand: StockOnHand, owed_until: OwedUntil) -> Registration {
+pub fn register(
+    context: &mut NodeContext,
+    on_hand: StockOnHand,
+    owed_until: OwedUntil,
+    find_customer: CustomerFinder,
+    published: &link::notifier::Notifier,
+) -> Registration {
     let book = OrderBook {
         database: context.database.clone(),
         clock: context.clock.clone(),
@@ -62,8 +69,10 @@ pub fn register(context: &mut NodeContext, on_hand: StockOnHand, owed_until: Owe
         directory: context.directory.clone(),
         on_hand,
         owed_until,
+        find_customer,
     };
     context.tree.group("orders", Strategy::OneForOne).child(book.clone().history_task());
+    context.tree.child(book.clone().customer_follower(published));
     context.apply.add(Arc::new(book.clone()));
     context.requests.route_spawned::<CustomerOrdersRpc>(book.clone());
     changes::take_part_in_restores(context, &book);

@@ -143,7 +143,7 @@ impl CustomerPapers {
     }
 
     fn party(&self, heading: &str, party: &OrderCustomer) -> PaperParty {
-        let OrderCustomer { name, phone, email, address, mut tax_number } = party.clone();
+        let OrderCustomer { name, phone, email, address, mut tax_number, .. } = party.clone();
         if !tax_number.is_empty() {
             tax_number = format!("{}: {tax_number}", label(&self.l10n, "tax_number"));
         }

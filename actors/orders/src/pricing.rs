@@ -20,6 +20,8 @@ use link::datasets::read::by_keys;
 use messages::v1::catalogue::ITEMS;
 use messages::v1::promotions::{GROUPS_KEY, PRICES, PROMOTIONS};
 use messages::v1::settings::TaxRules;
+use program::customers::by_number;
+use program::directory::read_business;
 use program::taxes::read_tax_rules;
 use schemars::JsonSchema;
 use sea_orm::DbErr;
@@ -58,7 +60,7 @@ pub(crate) struct RequestedLine {
     /// It is the item's code.
     pub(crate) item: String,
     pub(crate) quantity: Quantity,
-    /// Without it, a new line has the store's retail price, and one that the order has already keeps its own.
+    /// Without it, a new line has the price that the customer pays at the store, and one that the order has already keeps its own.
     #[serde(default)]
     pub(crate) price: Option<Price>,
 }
@@ -77,10 +79,14 @@ impl OrderCatalogue {
         store: StoreId,
         now: DateTime<FixedOffset>,
         lines: &[RequestedLine],
+        customer_id: &str,
     ) -> Result<OrderCatalogue, OrderBookError> {
         check_count("lines", lines.len(), ORDERED_LINES_MAX)?;
         let codes = Vec::from_iter(lines.iter().map(|line| line.item.as_str()).filter(|code| !code.contains('\0')));
-        let items = priced_items(db, &store, now, codes).await?;
+        let directory = read_business(db).await?;
+        let price_list = by_number(db, customer_id).await?.record.map(|customer| customer.contact.price_list);
+        let price_list = price_list.filter(|list| directory.price_list_in_use(list).is_some());
+        let items = priced_items(db, &store, now, codes, price_list.as_deref()).await?;
         let taxes = read_tax_rules(db, Some(store.as_str())).await?;
         Ok(OrderCatalogue { items, taxes, store, today: now.date_naive() })
     }
@@ -157,6 +163,7 @@ pub(crate) async fn priced_items(
     store: &StoreId,
     now: DateTime<FixedOffset>,
     codes: Vec<&str>,
+    price_list: Option<&str>,
 ) -> Result<BTreeMap<String, Item>, DbErr> {
     let mut items: BTreeMap<String, Item> = by_keys(db, ITEMS, codes.clone()).await?;
     let documents: BTreeMap<String, ItemPrices> = by_keys(db, PRICES, codes).await?;
@@ -164,7 +171,10 @@ pub(crate) async fn priced_items(
     let places = groups.places(store);
     for (code, prices) in documents {
         if let Some(item) = items.get_mut(&code) {
-            prices.put_on(item, PriceQuery { places: &places, at: now, version: u64::MAX });
+            let query = PriceQuery { places: &places, at: now, version: u64::MAX };
+            prices.put_on(item, query);
+            let listed = price_list.and_then(|list| prices.list_price(query, list));
+            item.price = listed.map_or(item.price, |listed| listed.min(item.price));
         }
     }
     Ok(items)

@@ -105,6 +105,8 @@ pub(crate) struct OrderFilter<'a> {
     pub(crate) stores: Option<Vec<&'a str>>,
     pub(crate) stages: &'a [OrderStage],
     pub(crate) text: &'a str,
+    /// These are the ids and cards of one customer.
+    pub(crate) customer: Option<Vec<&'a str>>,
     pub(crate) due_before: Option<NaiveDate>,
     /// The list goes on behind this order.
     pub(crate) after: Option<Uuid>,
@@ -116,6 +118,7 @@ impl OrderFilter<'_> {
         filter.among("store", self.stores.clone());
         let stages = Vec::from_iter(self.stages.iter().map(|stage| stage.as_str()));
         filter.among("stage", Some(stages).filter(|stages| !stages.is_empty()));
+        filter.among("customer", self.customer.clone());
         add_search(&mut filter, self.text);
         if let Some(day) = self.due_before {
             filter.and("due < ?", day);

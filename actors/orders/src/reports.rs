@@ -25,6 +25,8 @@ struct DepositSums {
     refund: i64,
     refund_outside: i64,
     collection: i64,
+    /// A correction refunds a deposit and takes it again, which is neither paid nor refunded.
+    deposit_corrected: i64,
 }
 
 struct DepositRow {
@@ -62,7 +64,7 @@ async fn read(database: &DatabaseConnection, arguments: &ReportArguments) -> Res
     let signed = "CASE WHEN e.kind LIKE 'deposit%' THEN e.amount ELSE -e.amount END";
     let opening = format!("SUM(CASE WHEN e.day < {first} THEN {signed} ELSE 0 END)");
     let in_period = |condition: &str| format!("SUM(CASE WHEN e.day >= {first} {condition} THEN e.amount ELSE 0 END)");
-    let kinds = ["deposit", "deposit_outside", "refund", "refund_outside", "collection"];
+    let kinds = ["deposit", "deposit_outside", "refund", "refund_outside", "collection", "deposit_corrected"];
     let sums = kinds.map(|kind| format!("CAST({} AS BIGINT) AS {kind}", in_period(&format!("AND e.kind = '{kind}'"))));
     let select = format!(
         "SELECT o.summary, CAST({opening} AS BIGINT) AS opening, {} \
@@ -73,7 +75,11 @@ async fn read(database: &DatabaseConnection, arguments: &ReportArguments) -> Res
         in_period(""),
     );
     let rows: Vec<DepositSums> = db::sql(select, filter.values).fetch_rows(database).await?;
-    rows.into_iter().map(|sums| Ok(DepositRow { order: from_json(&sums.summary)?, sums })).collect()
+    let row = |sums: DepositSums| {
+        let order = from_json(&sums.summary)?;
+        Ok(DepositRow { order, sums: DepositSums { refund: sums.refund - sums.deposit_corrected, ..sums } })
+    };
+    rows.into_iter().map(row).collect()
 }
 
 fn table(rows: &[DepositRow]) -> ReportTable {

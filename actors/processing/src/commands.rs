@@ -80,6 +80,8 @@ pub struct NewCustomerArgs {
     /// May be given several times.
     #[arg(long)]
     pub phone: Vec<String>,
+    #[arg(long)]
+    pub email: Option<String>,
     /// Month and day, as 02-29.
     #[arg(long)]
     pub birthday: Option<String>,

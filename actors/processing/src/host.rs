@@ -5,6 +5,7 @@
 //!
 //! Must never: answer before the block is durable. The caller of [`BlockSealer::seal`] must ensure this.
 
+use crate::machine::book::space;
 use crate::machine::{BookChanges, InputTime, LedgerMachine};
 use crate::rules::ledger::{Posting, decode, encode};
 use crate::store::rounds::Rounds;
@@ -65,7 +66,8 @@ impl BlockSealer {
 
         let elapsed_ms = now.moment.elapsed_ms;
         let day = now.moment.day;
-        let block = Block::seal(self.head, elapsed_ms, day, bytes, count, rows);
+        let erasable_rows = rows.extract_if(.., |row| row.space == space::CONTACT).collect();
+        let block = Block { erasable_rows, ..Block::seal(self.head, elapsed_ms, day, bytes, count, rows) };
         self.head = block.head();
         self.elapsed_ms = elapsed_ms;
         Some(SealedBlock { block, pages, postings })

@@ -9,6 +9,7 @@ pub mod blocks;
 pub mod book_lease;
 pub mod campaigns;
 pub mod commands;
+pub mod contacts;
 mod customer_import;
 pub mod day_sums;
 pub mod desk;

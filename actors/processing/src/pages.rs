@@ -6,6 +6,7 @@
 
 pub mod api;
 mod changes;
+mod contact;
 mod contributions;
 mod customer;
 mod customer_view;

@@ -3,13 +3,12 @@
 use std::collections::BTreeSet;
 
 use db::database::Database;
-use db::trail::TrailAction;
+use db::trail::Redo;
 use db::{Executor, QueryExt};
 use domain::loyalty::phone;
 use messages::codec::{BodyError, from_body};
 use messages::v1::receipt::Receipt;
 use migrations::shared::{change_log, trail_action};
-use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, Condition, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect};
 use serde_json::{Value, json};
 use trade::sales;
@@ -18,7 +17,7 @@ use uuid::Uuid;
 
 use crate::desk::import::{CUSTOMERS, record_without};
 use crate::machine::customer::Customer;
-use crate::recovery::{AREA, BLOCKS, DESK, DeskChange};
+use crate::recovery::{AREA, BLOCKS, DESK, DeskChange, contact_key};
 
 /// An export has so many for one card or phone. That is two visits a day for thirteen years.
 pub(crate) const RECEIPTS_MAX: usize = 10_000;
@@ -112,51 +111,31 @@ pub(crate) async fn forget(database: &Database, records: &[Customer]) -> Result<
     imports::redact_runs(&transaction, &CUSTOMERS, |record| record_without(record, &owners)).await?;
     for record in records {
         let owner = record.owner.to_string();
-        change_log::Entity::update_many()
-            .col_expr(change_log::Column::Name, Expr::value(""))
-            .col_expr(change_log::Column::Fields, Expr::value("{}"))
-            .filter(changes_of(record.owner))
-            .execute(&transaction)
-            .await?;
-        for number in record.cards.iter().flat_map(|card| phone::spellings(&card.number)) {
+        // After a restore, the customer's payments still need their wallets.
+        let nameless = Customer { owner: record.owner, wallets: record.wallets.clone(), ..Customer::default() };
+        let redact_redo = |redo: &mut Redo| {
+            if redo.key.is_some() {
+                redo.state = DeskChange::Edited(nameless.clone()).redo().state;
+            }
+        };
+        db::changes::redact(&transaction, AREA, &owner, redact_redo).await?;
+        for number in record.numbers().flat_map(|number| phone::spellings(number)) {
             sales::forget_customer(&transaction, &number).await?;
         }
         for body in trail_bodies(&transaction, &owner).await? {
-            let mut action: TrailAction =
-                serde_json::from_str(&body).map_err(|error| DbErr::Custom(error.to_string()))?;
-            anonymise(&mut action, record, &owner);
-            trail_action::Entity::update_many()
-                .col_expr(trail_action::Column::Body, Expr::value(action.to_json()))
-                .filter(trail_action::Column::Id.eq(&action.id))
-                .execute(&transaction)
-                .await?;
+            db::trail::redact(&transaction, &body, &owner, redact_redo).await?;
         }
     }
-    transaction.commit().await
+    transaction.commit().await?;
+    database.wipe_log().await;
+    Ok(())
 }
 
-/// Leaves only `owner`, the customer's number, to say whom the action is about.
-fn anonymise(action: &mut TrailAction, record: &Customer, owner: &str) {
-    owner.clone_into(&mut action.subject);
-    action.details.clear();
-    action.fields.clear();
-    action.logged.iter_mut().for_each(|logged| logged.name.clear());
-
-    // After a restore, the customer's payments still need their wallets.
-    if let Some(redo) = &mut action.redo
-        && redo.key.is_some()
-    {
-        let nameless = Customer { owner: record.owner, wallets: record.wallets.clone(), ..Customer::default() };
-        redo.state = DeskChange::Edited(nameless).redo().state;
-    }
-}
-
-/// Returns the JSON of each action in the trail that is about this customer.
+/// Returns the JSON of each action in the trail that would give this customer back after a restore.
 async fn trail_bodies(db: &dyn Executor, owner: &str) -> Result<Vec<String>, DbErr> {
     use trail_action::{Column, Entity};
-    let by_key = Condition::all().add(Column::RedoKind.is_in([DESK, BLOCKS])).add(Column::RedoKey.eq(owner));
-    let subject = format!("%\"subject\":\"{owner} %");
-    let by_subject = Condition::all().add(Column::Area.eq(AREA)).add(Column::Body.like(subject));
-    let about_owner = Condition::any().add(by_key).add(by_subject);
-    Entity::find().select_only().column(Column::Body).filter(about_owner).fetch_column(db).await
+    let by_key = Condition::all()
+        .add(Column::RedoKind.is_in([DESK, BLOCKS]))
+        .add(Column::RedoKey.is_in([owner.to_owned(), contact_key(owner)]));
+    Entity::find().select_only().column(Column::Body).filter(by_key).fetch_column(db).await
 }

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::desk::gift::IssuedCard;
 use crate::ledger_writer::LedgerHandle;
-use crate::machine::book::{read, space};
+use crate::machine::book::{number_of, read, space};
 use crate::machine::customer::{CardState, Customer};
 use crate::machine::root::{DeskAction, DeskRequest, PendingApproval, RequestState, Root};
 use crate::personal_data;
@@ -30,16 +30,28 @@ const BOOK_OPEN_TIMEOUT: Duration = Duration::from_secs(3);
 #[serde(rename_all = "snake_case")]
 pub(crate) enum DeskChange {
     Edited(Customer),
-    Erased { owner: u64 },
+    /// Only its name and contact are redone, if a store has brought the rest back.
+    Named(Customer),
+    Erased {
+        owner: u64,
+    },
     Asked(DeskRequest),
     GiftCards(Vec<IssuedCard>),
-    Judged { operation: OperationId, by: OperatorNumber, allow: bool },
+    Judged {
+        operation: OperationId,
+        by: OperatorNumber,
+        allow: bool,
+    },
 }
 
 impl DeskChange {
     /// The state is in the book's own encoding, because JSON cannot hold its ids of 128 bits.
     pub(crate) fn redo(&self) -> Redo {
-        let key = if let DeskChange::Edited(customer) = self { Some(customer.owner.to_string()) } else { None };
+        let key = match self {
+            DeskChange::Edited(customer) => Some(customer.owner.to_string()),
+            DeskChange::Named(customer) => Some(contact_key(customer.owner)),
+            _ => None,
+        };
         Redo { key, ..Redo::step(DESK, &to_body(self)) }
     }
 
@@ -49,12 +61,18 @@ impl DeskChange {
             DeskChange::Edited(customer) => {
                 customer.blocked || customer.cards.iter().any(|card| card.state != CardState::Active)
             }
-            DeskChange::Erased { .. } | DeskChange::Asked(_) | DeskChange::GiftCards(_) | DeskChange::Judged { .. } => {
-                false
-            }
+            DeskChange::Named(_)
+            | DeskChange::Erased { .. }
+            | DeskChange::Asked(_)
+            | DeskChange::GiftCards(_)
+            | DeskChange::Judged { .. } => false,
         };
         is_urgent.then(|| TrailAction::unlisted(Redo { kind: BLOCKS.to_owned(), ..self.redo() }))
     }
+}
+
+pub(crate) fn contact_key(owner: impl std::fmt::Display) -> String {
+    format!("contact/{owner}")
 }
 
 pub(crate) fn actions_of_gift_cards(who: &str, cards: &[IssuedCard]) -> Vec<TrailAction> {
@@ -68,7 +86,7 @@ pub(crate) fn actions_of_gift_cards(who: &str, cards: &[IssuedCard]) -> Vec<Trai
 }
 
 /// What the trail gets of the block that a command has written.
-pub(crate) fn actions_of(block: &Block) -> Vec<TrailAction> {
+pub(crate) fn actions_of(root: &Root, block: &Block) -> Vec<TrailAction> {
     let rows = |space: u16| Vec::from_iter(block.rows.iter().filter(move |row| row.space == space));
     let customers = rows(space::CUSTOMER);
     if block.posting_count == 0
@@ -81,7 +99,9 @@ pub(crate) fn actions_of(block: &Block) -> Vec<TrailAction> {
 
     let change = match (&customers[..], &rows(space::REQUEST)[..]) {
         (_, [request]) => read(request).ok().and_then(change_of_approval),
-        ([customer], []) if block.posting_count == 0 => read(customer).ok().map(DeskChange::Edited),
+        ([customer], []) if block.posting_count == 0 => {
+            number_of(customer).ok().and_then(|owner| root.customer(owner)).cloned().map(DeskChange::Edited)
+        }
         _ => None,
     };
 
@@ -138,6 +158,7 @@ async fn redo(
 ) -> anyhow::Result<RedoOutcome> {
     Ok(match change {
         DeskChange::Edited(later) => handle.ask(Vec::new(), move |root, _| root.edit_again(&later)).await?,
+        DeskChange::Named(later) => handle.ask(Vec::new(), move |root, _| root.name_again(&later)).await?,
         DeskChange::Erased { owner } => {
             let records = handle.ask(Vec::new(), move |root, _| root.records_of(owner)).await?;
             personal_data::forget(database, &records).await?;

@@ -59,11 +59,13 @@ pub struct RootClient {
     line: Arc<dyn RootConnection>,
     /// The root answers only a store's latest greeting, so two handshakes at once would make each other fail.
     handshake: Arc<Mutex<()>>,
+    /// The names of customers are read from its datasets.
+    pub(crate) names: Option<sea_orm::DatabaseConnection>,
 }
 
 impl RootClient {
     pub fn new(handle: LedgerHandle<Subordinate>, line: Arc<dyn RootConnection>) -> RootClient {
-        RootClient { handle, line, handshake: Arc::default() }
+        RootClient { handle, line, handshake: Arc::default(), names: None }
     }
 
     /// Compares logs with the root, unless they already agree. It first waits for a comparison that is under way.
@@ -87,7 +89,7 @@ impl RootClient {
 
     async fn round_trip(&self, messages: Vec<ToRoot>, waits: bool) -> Result<Vec<ToRoot>, RootClientError> {
         let node = self.handle.ask(Vec::new(), |store, _| store.me()).await?;
-        let body = RootRequest { node, messages, waits }.to_body();
+        let body = RootRequest { node, messages, waits, has_contacts: true }.to_body();
         let within = if waits { LONG_POLL_TIMEOUT } else { ANSWER_TIMEOUT };
         let response: RootResponse = from_body(&self.line.exchange(body, within).await?)?;
         let ids = response.replies.iter().flat_map(ids_of).collect();

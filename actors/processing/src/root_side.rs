@@ -74,6 +74,7 @@ impl RootRequestHandler {
             .handle
             .ask(ids, move |root, now| {
                 let node = root.number_of(&name);
+                root.set_has_contacts(node, envelope.has_contacts);
                 let own = messages.into_iter().filter(|message| message.from == node);
                 (node, own.flat_map(|message| root.on_store(message, now)).collect::<Vec<_>>())
             })

@@ -2,7 +2,9 @@
 
 use std::time::Duration;
 
+use domain::customer::CustomerRecord;
 use link::apply::Peer;
+use link::datasets::read::by_keys;
 use link::requests::{
     AuthoriseRpc, IdentifyRpc, ReleaseRpc, RequestRefusal, RequestRouter, Responder, TillOperationsRpc,
 };
@@ -10,6 +12,7 @@ use messages::v1::accounts::{
     Authorisation, Authorise, DeclineCode, Declined, Identification, IdentifyCustomer, OperationsTaken,
     ReceiptSettlement, ReleaseHold, TillOperations,
 };
+use messages::v1::catalogue::CUSTOMERS;
 use messages::v1::receipt::Receipt;
 use runtime::actor::{Actor, Scope};
 use runtime::spec::StartError;
@@ -123,7 +126,15 @@ impl RootClient {
         }
         let online = self.fetch_customer(&number).await;
         let known = self.handle.ask(Vec::new(), move |store, now| store.identify(&number, online, now)).await;
-        known.unwrap_or_else(|error| Identification::Declined(declined(error, online)))
+        let mut known = known.unwrap_or_else(|error| Identification::Declined(declined(error, online)));
+        if let (Identification::Customer(customer), Some(database)) = (&mut known, &self.names)
+            && customer.name.is_empty()
+        {
+            let key = customer.owner.to_string();
+            let records = by_keys::<CustomerRecord>(database, CUSTOMERS, [key.as_str()]).await;
+            customer.name = records.unwrap_or_default().remove(&key).unwrap_or_default().name;
+        }
+        known
     }
 
     /// Asks the root for a customer. Returns false if it is unreachable.

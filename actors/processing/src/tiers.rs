@@ -26,7 +26,7 @@ impl PurchaseHistories {
         let mut positions: BTreeMap<String, BTreeSet<usize>> = BTreeMap::new();
         for (position, customer) in customers.iter().enumerate() {
             // Receipts carry a phone number as the cashier typed it.
-            for number in customer.cards.iter().flat_map(|card| phone::spellings(&card.number)) {
+            for number in customer.numbers().flat_map(|number| phone::spellings(number)) {
                 positions.entry(number).or_default().insert(position);
             }
         }

@@ -41,7 +41,9 @@ pub fn register(context: &mut NodeContext, store: &StoreId, root_client: &RootCl
     }));
 
     tree.child(excusing);
-    requests.merge(account_router(root_client.clone()));
+    let mut naming_client = root_client.clone();
+    naming_client.names = Some(context.database.reader.clone());
+    requests.merge(account_router(naming_client));
     Ok(None)
 }
 

@@ -16,6 +16,7 @@ pub mod book;
 mod catalogue;
 pub mod commands;
 pub mod counters;
+pub mod customer_price_lists;
 mod events;
 pub mod explain;
 mod pages;

@@ -40,7 +40,7 @@ type ViewerPage = Page<ViewCatalogue, PromotionBook>;
 type EditorPage = Page<ChangeCatalogue, PromotionBook>;
 
 const PROMOTIONS: &str = "/promotions";
-const PRICES: &str = "/price-documents";
+pub(crate) const PRICES: &str = "/price-documents";
 const GROUPS: &str = "/promotions/groups";
 const GROUP: &str = "/promotions/group";
 const PLACE_OPTIONS: &str = "/promotions/places";

@@ -125,7 +125,7 @@ async fn purchases(page: &PanelPage, numbers: &[String]) -> Result<Panel, DbErr>
             from: visit.day,
             stores: Some(vec![visit.store.to_string()]),
             kind: "closed",
-            customer: Some((*number).clone()),
+            customers: Some(vec![(*number).clone()]),
             ..ReceiptFilter::default()
         };
         let start = SearchCursor { day: visit.day, before_ms: i64::MAX };

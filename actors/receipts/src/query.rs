@@ -5,7 +5,6 @@ use std::ops::RangeInclusive;
 use chrono::{Days, NaiveDate, NaiveTime, TimeDelta};
 use domain::hours::read_time;
 use domain::item::Item;
-use domain::loyalty::phone;
 use domain::search::SearchText;
 use domain::tender::TenderKind;
 use domain::validation::ValidationError;
@@ -85,7 +84,6 @@ impl ReceiptSearchQuery {
             kind: KINDS.into_iter().find(|kind| *kind == self.kind).unwrap_or_default(),
             total: cell::optional("total", &self.total, parse_total)?,
             card: non_empty(&self.card).map(|card| card.trim_start_matches(['*', ' ']).to_owned()),
-            customer: non_empty(&self.customer).map(|typed| phone::digits(typed).unwrap_or_else(|| typed.to_owned())),
             tender: from_word(&self.tender),
             account: from_word(&self.account),
             // A report by tender leads here with the name of a way to pay.
@@ -103,7 +101,7 @@ impl ReceiptSearchQuery {
         Ok(ReceiptSearch { filter, start })
     }
 
-    /// Adds the store, the cashier and the item to `filter`. The caller has checked that a chosen store is visible.
+    /// Adds the store, the cashier, the customer and the item to `filter`. The caller has checked that a chosen store is visible.
     pub(crate) async fn resolve_names(
         &self,
         db: &DatabaseConnection,
@@ -116,6 +114,9 @@ impl ReceiptSearchQuery {
         };
         if let Some(cashier) = non_empty(&self.cashier) {
             filter.cashiers = Some(cashier_tenures(db, cashier).await?);
+        }
+        if let Some(customer) = non_empty(&self.customer) {
+            filter.customers = Some(program::customers::numbers_of(db, customer).await?);
         }
         if let Some(item) = non_empty(&self.item) {
             filter.goods = Some(item_filter(db, item).await?);

@@ -74,7 +74,8 @@ pub(crate) struct ReceiptFilter {
     pub(crate) goods: Option<ItemFilter>,
     /// The end of a bank card's number.
     pub(crate) card: Option<String>,
-    pub(crate) customer: Option<String>,
+    /// The receipt has one of these ids, cards or phones.
+    pub(crate) customers: Option<Vec<String>>,
     pub(crate) tender: Option<TenderKind>,
     /// The receipt has posted to this account.
     pub(crate) account: Option<BookAccount>,
@@ -180,8 +181,8 @@ impl ReceiptFilter {
             self.special_kind().map(|kind| SearchClause::one_of(IndexField::Kind, [kind])),
             self.total.map(|total| SearchClause::one_of(IndexField::Total, [total.minor()])),
             self.cashiers.as_ref().map(|cashiers| SearchClause::one_of(IndexField::Cashier, cashiers.keys())),
-            self.card.as_ref().map(|card| SearchClause::ending_like(IndexField::Card, card)),
-            self.customer.as_ref().map(|customer| SearchClause::ending_like(IndexField::Customer, customer)),
+            self.card.as_ref().map(|card| SearchClause::ending_like(IndexField::Card, std::slice::from_ref(card))),
+            self.customers.as_ref().map(|numbers| SearchClause::ending_like(IndexField::Customer, numbers)),
             self.tender.map(|tender| SearchClause::one_of(IndexField::Tender, [tender.name()])),
             self.vat.map(|rate| SearchClause::one_of(IndexField::Vat, [rate.number()])),
             self.group.as_ref().map(|group| SearchClause::one_of(IndexField::Group, [group])),
@@ -198,7 +199,8 @@ impl ReceiptFilter {
         let code = if let Some(ItemFilter::Code(code)) = &self.goods { Some(code) } else { None };
         let texts = [code, self.card.as_ref(), self.group.as_ref()].into_iter().flatten().map(String::as_str);
         // The forms of one phone differ in what stands before its national digits.
-        let customer = self.customer.as_deref().map(|number| {
+        let only_number = self.customers.as_ref().filter(|numbers| numbers.len() == 1).map(|numbers| &numbers[0]);
+        let customer = only_number.map(|number| {
             let national = phone::national_digits(number).and_then(|digits| number.rfind(&digits));
             &number[national.unwrap_or_default()..]
         });
@@ -233,10 +235,7 @@ impl ReceiptFilter {
             && self.stores.as_ref().is_none_or(|stores| stores.iter().any(|store| store == receipt.store.as_str()))
             && self.times.as_ref().is_none_or(|times| is_within(times, at))
             && self.cashiers.as_ref().is_none_or(is_by_cashier)
-            && self
-                .customer
-                .as_ref()
-                .is_none_or(|customer| receipt.customer.as_ref().is_some_and(|own| phone::same(own, customer)))
+            && self.customers.as_ref().is_none_or(|numbers| numbers.iter().any(|number| receipt.is_for(number)))
             && self.card.as_ref().is_none_or(|end| proofs.any(|proof| proof.card.ends_with(end)))
             && self.tender.is_none_or(|kind| receipt.tenders.iter().any(|tender| tender.tender == kind))
             && self.way.as_ref().is_none_or(|sought| ways.any(|way| way.id == *sought || way.name == *sought))

@@ -32,7 +32,8 @@ fn filters(query: &ReceiptQuery, store: &str) -> Vec<ReceiptFilter> {
     let mut filters = vec![ReceiptFilter { goods: Some(ItemFilter::Text(words)), ..all.clone() }];
     filters.extend(query.total().map(|total| ReceiptFilter { total: Some(total), ..all.clone() }));
     filters.extend(query.card_end().map(|end| ReceiptFilter { card: Some(end.to_owned()), ..all.clone() }));
-    filters.extend(query.customer().map(|number| ReceiptFilter { customer: Some(number), ..all.clone() }));
+    let customers = Some(query.customer_numbers()).filter(|numbers| !numbers.is_empty());
+    filters.extend(customers.is_some().then_some(ReceiptFilter { customers, ..all }));
     filters
 }
 

@@ -3,11 +3,13 @@
 use actix_web::HttpResponse;
 use actix_web::web::{Path, Query};
 use askama::Template;
+use domain::customer::is_id;
 use domain::ids::{TillAddress, TillId};
 use domain::loyalty::phone;
 use domain::text::masked;
 use messages::v1::business::Directory;
 use messages::v1::receipt::Receipt;
+use program::customers::{self, FoundCustomer};
 use program::mail::OutgoingMail;
 use program::staff::Staff;
 use schemars::JsonSchema;
@@ -28,6 +30,7 @@ use crate::{LoadedReceipt, PATH, ReceiptCopy, ReceiptsPage, address, label, numb
 
 /// The page shows this many of a receipt's events, and as many returns.
 const RELATED_MAX: u64 = 200;
+const CUSTOMERS_PATH: &str = "/accounts";
 
 #[derive(Template)]
 #[template(path = "slip.html")]
@@ -152,6 +155,17 @@ async fn sections(
     let mut about = Section::new(l10n.tr("about"));
     about.facts = facts(l10n, &page.site.directory(), loaded, &staff);
     about.links = related(page, loaded).await?;
+    if let Some(number) = &receipt.customer {
+        let FoundCustomer { key, record } = customers::by_number(&page.reader, number).await?;
+        let link = page.link("open-customer", CUSTOMERS_PATH.to_owned()).zip(key.filter(|_| record.is_some()));
+        let link = link.map(|((label, list), key)| (label, format!("{list}/{key}")));
+        // Whoever may not see customers learns no name.
+        let name = record.map(|record| record.name).filter(|name| link.is_some() && !name.is_empty());
+        let is_secret = is_id(number) || phone::may_be_phone(number);
+        let shown = name.unwrap_or_else(|| if is_secret { masked(number) } else { number.clone() });
+        about.facts.push((label(l10n, "customer"), shown));
+        about.links.extend(link);
+    }
     if let Some(order) = &receipt.order {
         let link = page.link("customer-order", "/customer-orders".to_owned());
         about.links.extend(link.map(|(label, list)| (label, format!("{list}/{}", order.id))));
@@ -202,7 +216,6 @@ fn facts(l10n: &Localizer, directory: &Directory, loaded: &LoadedReceipt, staff:
     let receipt = &loaded.receipt;
     let fiscal = receipt.fiscal.as_ref();
     let till = TillAddress { store: receipt.store.clone(), till: receipt.till };
-    let mask_phone = |number: &String| if phone::may_be_phone(number) { masked(number) } else { number.clone() };
     let facts = [
         ("at", Some(format!("{} {}", l10n.day(receipt.at.date_naive()), receipt.at.format("%H:%M:%S")))),
         ("day", Some(l10n.day(loaded.day)).filter(|_| loaded.day != receipt.at.date_naive())),
@@ -212,7 +225,6 @@ fn facts(l10n: &Localizer, directory: &Directory, loaded: &LoadedReceipt, staff:
         ("retendered", receipt.is_retendered.then(|| l10n.tr("retendered-note"))),
         ("cashier", Some(staff.member(&receipt.operator.0, time_of(receipt)).name_and_number())),
         ("shift", Some(receipt.shift.to_string())),
-        ("customer", receipt.customer.as_ref().map(mask_phone)),
         ("fiscal_device", fiscal.map(|proof| proof.device.clone())),
         ("fiscal_number", fiscal.map(|proof| proof.number.to_string())),
         ("fiscal_sign", fiscal.map(|proof| proof.sign.clone())),

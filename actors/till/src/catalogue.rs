@@ -8,6 +8,7 @@
 //! nothing matches it, because catalogues contain misprinted codes that scanners do read. The code of a product is tried
 //! last, so that it never changes what an item's own code means, and costs a scan nothing.
 
+mod customers;
 mod dataset_repair;
 mod directory;
 mod items;
@@ -44,6 +45,7 @@ use sea_orm::DbErr;
 use settings::SettingsSnapshot;
 use tokio::sync::watch;
 
+pub(crate) use customers::CustomerSearch;
 pub use sink::CatalogueSink;
 pub use tiles::{TileGroup, TileIndex};
 

@@ -200,7 +200,9 @@ impl Till {
             Do::RemoveCustomer => {
                 till_state.record(&ReceiptInput::RemoveCustomer).await.map(|()| till_state.due_reply())
             }
-            Do::Customer { number } => accounts.customer(till_state, &number).await,
+            Do::Customer { number } => Box::pin(accounts.customer(till_state, &number)).await,
+            Do::FindCustomers { text } => Box::pin(crate::customers::find(till_state, &text)).await,
+            Do::AddCustomer { name, contact } => Box::pin(self.add_customer(&name, *contact)).await,
             Do::Park { name } => self.park(name).await,
             Do::ListParked => list_parked(till_state).await,
             Do::Recall { parked } => self.recall(parked).await,
@@ -310,6 +312,7 @@ fn changes_lines(command: &TillCommand) -> bool {
             | Do::RemoveDiscount { .. }
             | Do::ChangePrice { .. }
             | Do::Customer { .. }
+            | Do::AddCustomer { .. }
             | Do::RemoveCustomer
             | Do::Park { .. }
             | Do::ListParked

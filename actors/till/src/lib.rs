@@ -30,6 +30,7 @@
 pub mod catalogue;
 mod commands;
 mod counter;
+mod customers;
 mod dialogue;
 mod mailing;
 mod online;

@@ -63,6 +63,7 @@ fn shown(order: &CustomerOrder) -> TillReply {
 }
 
 async fn inquire(till_state: &TillState, about: OrderInquiryKind) -> Result<OrderInquiryAnswer, TillError> {
+    Box::pin(crate::customers::send_now(till_state)).await;
     let inquiry = OrderInquiry { after: till_state.status().last_order_receipt, about };
     match ask::<CustomerOrdersRpc>(till_state.upstream.as_ref(), &inquiry, ORDER_DEADLINE).await {
         Some(OrderInquiryAnswer::Refused(refusal)) => Err(refused(refusal)),

@@ -1,12 +1,15 @@
 //! Finds closed receipts by what a customer remembers of them, and prints papers of them.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
+use domain::customer::CustomerRecord;
 use domain::ids::ReceiptId;
 use link::requests::SearchReceiptsRpc;
 use messages::v1::receipt::searching::{ReceiptQuery, ReceiptScope, STORE_NOT_SEARCHED};
 use messages::v1::till::{TillError, TillReply};
 
+use crate::customers;
 use crate::returns::finding;
 use crate::storage::store;
 use crate::till::Till;
@@ -19,11 +22,15 @@ const SEARCH_DEADLINE: Duration = Duration::from_secs(2);
 const LATEST_RECEIPTS: u64 = 30;
 /// A till that is cut off reads this many of its own.
 const OWN_RECEIPTS_MAX: u64 = 2_000;
+/// The receipts of so many customers who match the text are found.
+const CUSTOMERS_MAX: usize = 20;
 
 pub(crate) async fn search(till_state: &TillState, text: String, scope: ReceiptScope) -> Result<TillReply, TillError> {
     till_state.signed_on()?;
     let today = till_state.business_day().unwrap_or(till_state.today());
-    let query = ReceiptQuery { text, scope, till: till_state.settings.till, today };
+    let matching = customers::search(till_state, &text).await.map_err(read_error)?;
+    let customers = matching.iter().take(CUSTOMERS_MAX).flat_map(CustomerRecord::receipt_numbers).collect();
+    let query = ReceiptQuery { text, customers, scope, till: till_state.settings.till, today };
     // Practice must not lead to a real sale.
     let upstream = till_state.upstream.as_ref().filter(|_| !till_state.settings.training);
     let at_store = ask::<SearchReceiptsRpc>(upstream, &query, SEARCH_DEADLINE).await;
@@ -32,7 +39,12 @@ pub(crate) async fn search(till_state: &TillState, text: String, scope: ReceiptS
     let limit = if at_store.is_some() { LATEST_RECEIPTS } else { OWN_RECEIPTS_MAX };
     let mut receipts = store::last_closed(&till_state.database.reader, limit).await.map_err(read_error)?;
     receipts.extend(at_store.into_iter().flatten());
-    Ok(TillReply { receipts: Some(query.choose(receipts)), notes, ..TillReply::default() })
+    let receipts = query.choose(receipts);
+    let mut named = Vec::new();
+    for number in BTreeSet::from_iter(receipts.iter().filter_map(|receipt| receipt.customer.as_deref())) {
+        named.extend(customers::by_number(till_state, number).await.map_err(read_error)?);
+    }
+    Ok(TillReply { receipts: Some(receipts), customers: Some(named), notes, ..TillReply::default() })
 }
 
 impl Till {

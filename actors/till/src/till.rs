@@ -222,6 +222,7 @@ impl Handle<FinishBegun> for Till {
             self.devices.print_slips(&self.till_state).await;
         }
         self.till_state.withdraw_credit().await;
+        self.accounts.read_record(&self.till_state).await;
 
         // The till may have stopped after adding a line but before participants reacted to it.
         if let Err(error) = self.participants.lines_changed(&mut self.till_state).await {
@@ -291,6 +292,7 @@ impl Handle<TillCommand> for Till {
     async fn handle(&mut self, command: TillCommand, scope: &Scope<Till>) -> Result<TillReply, TillError> {
         let receipt_before = self.till_state.uid();
         let result = self.execute(command).await;
+        self.accounts.read_record(&self.till_state).await;
         self.show();
         self.till_state.ask_store_time(scope);
         Box::pin(self.till_state.report_wrong_clock()).await;

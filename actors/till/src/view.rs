@@ -119,7 +119,7 @@ impl Till {
             buyer: (!status.buyer.is_empty()).then(|| Box::new(status.buyer.clone())),
             correction: status.correction.clone().map(Box::new),
             fiscal_warnings: self.devices.upkeep.warnings.clone(),
-            order: orders::order_view(till_state),
+            order: orders::order_view(till_state, self.accounts.record(till_state)),
             counter: self.devices.counter_view(),
             ways: self.offered_ways(),
             age_check: owed_age_check(till_state).map(Box::new),

@@ -161,7 +161,7 @@ impl Store {
     /// The outcome of a request about accounts.
     pub async fn asks_the_root(&self) -> String {
         until_ok("an answer of the root", async || {
-            let body = RootRequest { node: 0, messages: Vec::new(), waits: false }.to_body();
+            let body = RootRequest { node: 0, messages: Vec::new(), waits: false, has_contacts: true }.to_body();
             let ask = AskAbove { type_id: AccountsSyncRpc::ID, body };
             match self.uplink.reference::<AskAbove>().ask(ask).await.unwrap() {
                 Ok(_) => Ok("answered".to_owned()),

@@ -187,14 +187,13 @@ pub(crate) fn closed_by(row: &shift::Model) -> Option<ShiftClosed> {
     from_body(row.closing.as_deref()?).ok()
 }
 
-fn closing_of(row: &shift::Model, explanation: Option<CashEntry>) -> Option<DrawerClosing> {
+fn closing_of(row: &shift::Model, explanation: Option<CashEntry>, float_left: Money) -> Option<DrawerClosing> {
     let at_ms = row.closed_ms?;
     let explanation = explanation.filter(|entry| entry.at_ms >= at_ms - CLOCKS_DIFFER_MS);
     let closed = closed_by(row);
-    let handover = closed.as_ref().map(|closed| closed.handover.clone()).unwrap_or_default();
-    // The next shift counts what stayed in a closed drawer, so the office counts only what went to the safe.
-    let uncounted = |entry: &CashEntry| if entry.is_of_whole_drawer() { Money::ZERO } else { handover.float_left };
-    let recounted = explanation.as_ref().and_then(|entry| Some(entry.amount? + uncounted(entry)));
+    let handover = DrawerHandover { float_left, ..closed.as_ref().map(|it| it.handover.clone()).unwrap_or_default() };
+    // The next shift counts what stayed in the drawer, so the office counts only what went to the safe.
+    let recounted = explanation.as_ref().and_then(|entry| entry.amount).map(|in_bag| in_bag + float_left);
     Some(DrawerClosing {
         at_ms,
         expected: Money::from_minor(row.counted? - row.over_short?),
@@ -249,31 +248,53 @@ pub(super) async fn one(db: &dyn Executor, id: &DrawerId) -> Result<Option<Drawe
     Ok(assemble(db, vec![shift], movements, takings, explained).await?.pop())
 }
 
-/// It reads only that field, because pages ask it of every shift.
-fn float_left_by(row: &shift::Model) -> Money {
-    #[derive(Deserialize)]
-    struct HandingOver {
-        #[serde(default)]
-        handover: DrawerHandover,
+/// It knows when the office has taken all cash out of a store's drawers, because their tills seemed lost.
+struct EmptiedDrawers(BTreeMap<String, i64>);
+
+impl EmptiedDrawers {
+    async fn read(db: &dyn Executor, store: &str) -> Result<EmptiedDrawers, DbErr> {
+        let counts = entries::of_kind(CashEntryKind::Explanation)
+            .filter(cash_entry::Column::Store.eq(store))
+            .filter(cash_entry::Column::Difference.is_not_null());
+        Ok(EmptiedDrawers(
+            entries::read(db, counts).await?.into_iter().map(|count| (count.about, count.at_ms)).collect(),
+        ))
     }
-    let closed = row.closing.as_deref().and_then(|body| from_body::<HandingOver>(body).ok());
-    closed.map_or(Money::ZERO, |closed| closed.handover.float_left)
+
+    /// A float that the till had left has gone to the safe with the rest, if the office came after it.
+    fn float_left_by(&self, row: &shift::Model) -> Money {
+        // Pages ask this of every shift, so the rest of its closing is not decoded.
+        #[derive(Deserialize)]
+        struct HandingOver {
+            #[serde(default)]
+            handover: DrawerHandover,
+        }
+        let emptied_ms = self.0.get(&drawer_key(row.till, row.shift)).zip(row.closed_ms);
+        let is_emptied = emptied_ms.is_some_and(|(emptied_ms, closed_ms)| *emptied_ms >= closed_ms - CLOCKS_DIFFER_MS);
+        let closed =
+            row.closing.as_deref().filter(|_| !is_emptied).and_then(|body| from_body::<HandingOver>(body).ok());
+        closed.map_or(Money::ZERO, |closed| closed.handover.float_left)
+    }
 }
 
 /// Returns by their keys what the drawers of one store held when their shifts began.
-async fn floats_found(db: &dyn Executor, shifts: &[shift::Model]) -> Result<BTreeMap<String, Money>, DbErr> {
+async fn floats_found(
+    db: &dyn Executor,
+    shifts: &[shift::Model],
+    emptied: &EmptiedDrawers,
+) -> Result<BTreeMap<String, Money>, DbErr> {
     let by_number = BTreeMap::from_iter(shifts.iter().map(|row| ((row.till, row.shift), row)));
     let mut found = BTreeMap::new();
     for row in shifts {
         let left = match by_number.get(&(row.till, row.shift - 1)) {
-            Some(before) => float_left_by(before),
+            Some(before) => emptied.float_left_by(before),
             None => {
                 let earlier = shift::Entity::find()
                     .filter(shift::Column::Store.eq(&row.store))
                     .filter(shift::Column::Till.eq(row.till))
                     .filter(shift::Column::Shift.lt(row.shift));
                 let before = earlier.order_by_desc(shift::Column::Shift).fetch_optional(db).await?;
-                before.as_ref().map_or(Money::ZERO, float_left_by)
+                before.map_or(Money::ZERO, |before| emptied.float_left_by(&before))
             }
         };
         found.insert(drawer_key(row.till, row.shift), left);
@@ -286,7 +307,8 @@ pub(crate) async fn floats_short<'a>(
     db: &dyn Executor,
     shifts: &'a [shift::Model],
 ) -> Result<Vec<(&'a shift::Model, Money)>, DbErr> {
-    let found = floats_found(db, shifts).await?;
+    let Some(first) = shifts.first() else { return Ok(Vec::new()) };
+    let found = floats_found(db, shifts, &EmptiedDrawers::read(db, &first.store).await?).await?;
     let short = |row: &'a shift::Model| {
         (row, float_short(found[&drawer_key(row.till, row.shift)], Money::from_minor(row.drawer_float)))
     };
@@ -298,7 +320,8 @@ pub(crate) async fn floats_waiting(db: &dyn Executor, store: &str) -> Result<Mon
     let select = "SELECT s.* FROM shift s JOIN (SELECT till, MAX(shift) AS shift FROM shift WHERE store = $1 GROUP BY till) \
                   AS last USING (till, shift) WHERE s.store = $1";
     let last_shifts: Vec<shift::Model> = db::sql(select, [store.into()]).fetch_rows(db).await?;
-    Ok(last_shifts.iter().map(float_left_by).sum())
+    let emptied = EmptiedDrawers::read(db, store).await?;
+    Ok(last_shifts.iter().map(|row| emptied.float_left_by(row)).sum())
 }
 
 async fn assemble(
@@ -318,7 +341,9 @@ async fn assemble(
     let explained = entries::read(db, explained).await?.into_iter().map(|entry| (entry.about.clone(), entry));
     let mut explanations = BTreeMap::from_iter(explained);
 
-    let mut floats_found = floats_found(db, &shifts).await?;
+    let Some(first) = shifts.first() else { return Ok(Vec::new()) };
+    let emptied = EmptiedDrawers::read(db, &first.store).await?;
+    let mut floats_found = floats_found(db, &shifts, &emptied).await?;
     let drawer = |row: shift::Model| {
         let key = drawer_key(row.till, row.shift);
         let taken = takings.iter().find(|taken| taken.till == row.till && taken.shift == row.shift);
@@ -333,7 +358,7 @@ async fn assemble(
             float_found: floats_found.remove(&key).unwrap_or_default(),
             moves: moves.remove(&key).unwrap_or_default(),
             takings: Money::from_minor(taken.map_or(0, |taken| taken.cash)),
-            closing: closing_of(&row, explanation.clone()),
+            closing: closing_of(&row, explanation.clone(), emptied.float_left_by(&row)),
             operator: row.operator,
         };
         drawer.closed_by_office(explanation)

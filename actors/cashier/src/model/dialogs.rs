@@ -2,6 +2,7 @@
 
 mod asking;
 mod causes;
+pub(crate) mod customers;
 mod help;
 mod lists;
 mod orders;
@@ -51,6 +52,7 @@ pub(super) fn dialog(
         (ScreenStage::List, ScreenPage::List(list)) => Some(lists::list(list, view, texts)),
         (ScreenStage::Back, ScreenPage::Back(dialog)) => Some(lists::return_lines(dialog, texts)),
         (ScreenStage::Search, ScreenPage::Search(search)) => Some(lists::search(search, texts)),
+        (ScreenStage::Customers, ScreenPage::Customers(dialog)) => Some(customers::search(dialog, view, texts)),
         (ScreenStage::Receipts, ScreenPage::Receipts(dialog)) => Some(lists::receipts(dialog, texts)),
         (ScreenStage::QuickKeys, _) => Some(lists::quick_keys(screen, texts)),
         (ScreenStage::Count, ScreenPage::Count(count)) => Some(reports::count(count, texts)),
@@ -132,6 +134,7 @@ fn fields(form: &FormDialog, texts: &ScreenTexts) -> Vec<DialogRow> {
         label: texts.tr_with(field.label, [("pattern", texts.date_pattern().into())]),
         value: match field.kind {
             DialogFieldKind::Pin => "•".repeat(field.value.as_str().chars().count()),
+            DialogFieldKind::Flag => texts.tr(if field.value.is_empty() { "flag-off" } else { "flag-on" }),
             _ => field.value.as_str().to_owned(),
         },
         at: index == form.at,

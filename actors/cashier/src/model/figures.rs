@@ -245,9 +245,10 @@ pub(crate) fn tender_key(tender: TenderKind) -> String {
     format!("tender-{}", tender.name().replace('_', "-"))
 }
 
-/// Formats the customer's name and points, or `None` if the store has not answered.
+/// Formats the customer's name and points, or `None` if nothing is known but a number.
 pub(crate) fn account_summary(account: &CustomerAccount, texts: &ScreenTexts) -> Option<String> {
-    match account.known.as_ref()? {
+    let Some(known) = &account.known else { return account.record.as_ref().map(|record| record.name.clone()) };
+    match known {
         Identification::Customer(customer) => {
             let points = customer.wallets.iter().find(|wallet| wallet.wallet == Wallet::Points);
             let mut summary = customer.name.clone();

@@ -1,6 +1,7 @@
 //! Small forms of a few fields: sign-on, cash in and out, discounts, codes of receipts and cards, answers.
 
 use chrono::NaiveDate;
+use domain::customer::{Contact, CustomerRecord};
 use domain::customer_order::OrderCustomer;
 use domain::ids::OperatorNumber;
 use domain::money::Money;
@@ -26,6 +27,15 @@ pub struct DialogField {
     /// Key of its text.
     pub label: &'static str,
     pub value: InputLine,
+}
+
+impl DialogField {
+    /// It does nothing unless the field is a flag.
+    pub(super) fn toggle(&mut self) {
+        if self.kind == DialogFieldKind::Flag {
+            self.value.set(if self.value.is_empty() { "+" } else { "" });
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -70,6 +80,17 @@ impl FormDialog {
         form
     }
 
+    /// Makes the form of a new order. Nobody is asked again for the name and phone of the customer `on_sale`.
+    pub(super) fn for_order(kind: FormKind, on_sale: Option<&CustomerRecord>) -> FormDialog {
+        let mut form = FormDialog::new(kind);
+        if let Some(customer) = on_sale {
+            form.fields[0].value.set(&customer.name);
+            form.fields[1].value.set(customer.phones().next().map_or("", String::as_str));
+            form.go_to(DialogFieldKind::Date);
+        }
+        form
+    }
+
     /// Moves back to the field of this kind and clears it and all later fields.
     pub fn clear_from(&mut self, kind: DialogFieldKind) {
         if let Some(at) = self.fields.iter().position(|field| field.kind == kind) {
@@ -107,7 +128,8 @@ impl FormDialog {
 
     /// Whether the fields after the current one are only remarks, which most cashiers leave empty.
     pub(crate) fn is_at_last_question(&self) -> bool {
-        self.fields.iter().skip(self.at + 1).all(|field| field.label == "field-reason")
+        let has_enough = self.kind == FormKind::NewCustomer && self.fields[1..].iter().any(|it| !it.value.is_empty());
+        has_enough || self.fields.iter().skip(self.at + 1).all(|field| field.label == "field-reason")
     }
 
     fn amount(&self) -> Money {
@@ -120,6 +142,7 @@ impl FormDialog {
         let reason = self.text(DialogFieldKind::Reason);
         let amount = self.amount();
         let code = self.text(DialogFieldKind::Code);
+        let text = |at: usize| self.fields[at].value.as_str().trim().to_owned();
         Some(match self.kind {
             FormKind::SignOn => TillCommand::SignOn { operator, pin },
             FormKind::OpenShift => TillCommand::OpenShift { operator, pin, float: amount },
@@ -131,7 +154,6 @@ impl FormDialog {
             FormKind::Debtor => TillCommand::PayDebt { number: code, amount: None },
             FormKind::FindOrder => TillCommand::Order(CustomerOrderCommand::Find { text: code }),
             FormKind::PlaceOrder(kind) => {
-                let text = |at: usize| self.fields[at].value.as_str().trim().to_owned();
                 let customer = OrderCustomer { name: text(0), phone: text(1), ..OrderCustomer::default() };
                 let due = typed_date(&self.text(DialogFieldKind::Date), self.date_order);
                 TillCommand::Order(CustomerOrderCommand::Place(NewOrderAtTill { kind, customer, due, deposit: amount }))
@@ -144,6 +166,16 @@ impl FormDialog {
                 TillCommand::Order(CustomerOrderCommand::RefundDeposit { number, amount: Some(amount) })
             }
             FormKind::Customer => TillCommand::Customer { number: code },
+            FormKind::NewCustomer => {
+                let contact = Contact {
+                    phones: Vec::from_iter(Some(text(1)).filter(|phone| !phone.is_empty())),
+                    email: text(2),
+                    note: text(3),
+                    wants_offers: !text(4).is_empty(),
+                    ..Contact::default()
+                };
+                TillCommand::AddCustomer { name: with_capitals(&text(0)), contact: Box::new(contact) }
+            }
             FormKind::Discount { line, percent: true } => {
                 let hundredths = entry::hundredths(&self.text(DialogFieldKind::Percent))?;
                 TillCommand::Discount { line, by: DiscountBy::Percent { hundredths }, reason }
@@ -202,7 +234,7 @@ pub(super) enum FormStep {
 
 impl FormDialog {
     /// Returns the command that checks the PIN which is keyed now, if a float is asked for after it.
-    pub(super) fn pin_check(&self) -> Option<TillCommand> {
+    fn pin_check(&self) -> Option<TillCommand> {
         let field = self.fields.get(self.at).filter(|field| field.kind == DialogFieldKind::Pin)?;
         let operator = OperatorNumber(self.text(DialogFieldKind::Operator));
         let pin = field.value.as_str().to_owned();
@@ -245,12 +277,21 @@ impl FormDialog {
                 }
                 self.at += 1;
             }
+            KeyCode::Char(' ') if field.kind == DialogFieldKind::Flag => field.toggle(),
             KeyCode::Char(c) if accepts_char(field.kind, c) && !key.is_control && field.value.push(c) => {}
             KeyCode::Char(_) => return FormStep::Bell,
             _ => {}
         }
         FormStep::Stay
     }
+}
+
+/// Few people reach for the shift key of a screen. A name that has a capital is left as it was typed.
+fn with_capitals(name: &str) -> String {
+    if name.contains(char::is_uppercase) {
+        return name.to_owned();
+    }
+    name.split_inclusive([' ', '-']).map(crate::texts::capitalised).collect()
 }
 
 /// A keypad has no slash, so its point and comma stand for one.
@@ -272,6 +313,7 @@ fn error_code(field: &DialogField, date_order: DateOrder) -> Option<&'static str
 
 fn accepts_char(kind: DialogFieldKind, c: char) -> bool {
     match kind {
+        DialogFieldKind::Flag => false,
         DialogFieldKind::Date => c.is_ascii_digit() || DATE_SEPARATORS.contains(&c),
         DialogFieldKind::Amount | DialogFieldKind::Percent | DialogFieldKind::Quantity => {
             c.is_ascii_digit() || c == '.' || c == ','
@@ -332,8 +374,10 @@ impl Screen {
             self.lock_seen = key.code == KeyCode::Up;
             return None;
         }
+        // On the terminal people type ahead, and their float would count as another wrong PIN.
+        let pin_check = self.sign_on.pin_check().filter(|_| key.code == KeyCode::Enter && self.touch.is_in_control);
         let step = self.sign_on.key(key);
-        self.apply_form_step(step)
+        self.apply_form_step(step).or_else(|| self.send_by_hand(pin_check?))
     }
 
     /// A badge may be scanned; money and PINs may not.

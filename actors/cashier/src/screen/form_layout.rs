@@ -26,6 +26,7 @@ pub enum FormKind {
     /// Whose debt is paid off?
     Debtor,
     Customer,
+    NewCustomer,
     /// The discount is taken off a line, or off the whole receipt.
     Discount {
         line: Option<u32>,
@@ -87,6 +88,8 @@ pub enum DialogFieldKind {
     Date,
     /// A text that may be empty.
     Reason,
+    /// It is ticked while it is not empty.
+    Flag,
 }
 
 /// Lists the kinds of a form's fields with the text keys of their labels.
@@ -118,14 +121,14 @@ impl FormKind {
         match self {
             FormKind::FindOrder | FormKind::Handover(_) => true,
             FormKind::Mail => false,
-            FormKind::PlaceOrder(_) => place > 0,
+            FormKind::PlaceOrder(_) | FormKind::NewCustomer => place > 0,
             // A PIN is not always required.
             _ => matches!(self.layout().fields[place].0, DialogFieldKind::Pin | DialogFieldKind::Reason),
         }
     }
 
     pub(crate) fn layout(self) -> FormLayout {
-        use DialogFieldKind::{Amount, Code, Date, Operator, Percent, Pin, Quantity, Reason};
+        use DialogFieldKind::{Amount, Code, Date, Flag, Operator, Percent, Pin, Quantity, Reason};
         const REASON: (DialogFieldKind, &str) = (Reason, "field-reason");
         const NAME: (DialogFieldKind, &str) = (Reason, "field-customer-name");
         const PHONE: (DialogFieldKind, &str) = (Reason, "field-phone");
@@ -163,6 +166,11 @@ impl FormKind {
             FormKind::RefundDeposit => titled("order-refund", &[(Amount, "field-amount")]),
             FormKind::Debtor => with_lead("menu-pay-debt", "lead-customer", &[(Code, "field-customer")]),
             FormKind::Customer => with_lead("form-customer", "lead-customer", &[(Code, "field-customer")]),
+            FormKind::NewCustomer => {
+                const FIELDS: FieldList =
+                    &[NAME, PHONE, (Reason, "field-mail"), (Reason, "field-note"), (Flag, "field-offers")];
+                titled("form-new-customer", FIELDS)
+            }
             FormKind::Discount { line, percent: true } => {
                 let title = if line.is_some() { "menu-line-percent" } else { "menu-receipt-percent" };
                 titled(title, &[(Percent, "field-percent"), REASON])

@@ -210,6 +210,11 @@ impl Screen {
                 self.overlay.page = ScreenPage::Base;
                 self.overlay.refuse("order_without_goods", None)
             }
+            MenuAction::Form(kind @ FormKind::PlaceOrder(_)) if !self.scripted => {
+                let on_sale = view.account.as_ref().and_then(|account| account.record.as_ref());
+                self.open(ScreenPage::Form(super::FormDialog::for_order(kind, on_sale)))
+            }
+            MenuAction::Form(FormKind::Debtor) => self.open_customers(super::CustomerUse::PayDebt),
             MenuAction::Form(kind) => self.open_form(kind),
             MenuAction::LineDiscount { .. } | MenuAction::LinePrice => {
                 let Some(line) = self.current_line(view).map(|line| line.line) else {

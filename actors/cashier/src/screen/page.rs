@@ -10,8 +10,8 @@ use messages::v1::stock::ItemStock;
 use messages::v1::till::{ItemShown, OpenCheck, PriceExplanation, Printout, TillCommand};
 
 use super::{
-    CashierMenu, CountDialog, FormDialog, ListDialog, ReceiptsDialog, ReturnDialog, SearchDialog, ShiftClosing,
-    UnusualNumber,
+    CashierMenu, CountDialog, CustomersDialog, FormDialog, ListDialog, ReceiptsDialog, ReturnDialog, SearchDialog,
+    ShiftClosing, UnusualNumber,
 };
 
 /// A success message, cleared by the next key. The first field is the key of its text.
@@ -107,6 +107,7 @@ pub(crate) enum ScreenPage {
     Back(Box<ReturnDialog>),
     Search(SearchDialog),
     Receipts(ReceiptsDialog),
+    Customers(CustomersDialog),
     Count(CountDialog),
     QuickKeys,
     Report {

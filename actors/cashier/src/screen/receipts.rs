@@ -1,6 +1,8 @@
 //! Searches the store's receipts as the cashier types, and acts on the chosen one.
 
+use domain::customer::CustomerRecord;
 use domain::receipt::ReceiptKind;
+use domain::text::masked;
 use messages::v1::receipt::Receipt;
 use messages::v1::receipt::searching::{ReceiptScope, STORE_NOT_SEARCHED};
 use messages::v1::till::{TillCommand, TillReply};
@@ -25,6 +27,8 @@ pub struct ReceiptsDialog {
     /// It is a place in [`RECEIPT_SCOPES`].
     pub scope: usize,
     pub found: Vec<Receipt>,
+    /// They are those of the receipts that were found.
+    pub customers: Vec<CustomerRecord>,
     pub at: usize,
     /// The store did not answer.
     pub is_own_only: bool,
@@ -64,6 +68,13 @@ impl ReceiptAction {
 }
 
 impl ReceiptsDialog {
+    /// Returns the name of the receipt's customer, or the end of a number that belongs to nobody.
+    pub fn customer_of(&self, receipt: &Receipt) -> Option<String> {
+        let number = receipt.customer.as_deref()?;
+        let known = self.customers.iter().find(|customer| customer.has_number(number) && !customer.name.is_empty());
+        Some(known.map_or_else(|| masked(number), |customer| customer.name.clone()))
+    }
+
     pub(crate) fn chosen(&self) -> Option<&Receipt> {
         self.found.get(self.at)
     }
@@ -78,6 +89,7 @@ impl CashierOverlay {
         if let ScreenPage::Receipts(dialog) = &mut self.page {
             dialog.is_own_only = reply.notes.iter().any(|note| note == STORE_NOT_SEARCHED);
             dialog.found = reply.receipts.unwrap_or_default();
+            dialog.customers = reply.customers.unwrap_or_default();
             dialog.at = 0;
         }
     }

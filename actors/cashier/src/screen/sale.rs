@@ -96,7 +96,7 @@ impl Screen {
             CashierAction::CheckStock if typed.is_empty() => self.open_form(FormKind::CheckStock),
             CashierAction::CheckStock => self.send_by_hand(TillCommand::CheckStock { data: typed }),
             CashierAction::Orders => self.open(ScreenPage::Menu { menu: CashierMenu::Orders, at: 0 }),
-            CashierAction::Customer if typed.is_empty() => self.open_form(FormKind::Customer),
+            CashierAction::Customer if typed.is_empty() => self.open_customers(super::CustomerUse::Sale),
             CashierAction::Customer => self.send_by_hand(TillCommand::Customer { number: typed }),
             CashierAction::Discount if typed.is_empty() => {
                 self.open(ScreenPage::Menu { menu: CashierMenu::Discounts, at: 0 })

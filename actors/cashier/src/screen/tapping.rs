@@ -165,6 +165,7 @@ impl Screen {
         self.touch.keyboard = None;
         if let Some(form) = self.open_form_mut(view) {
             form.at = place.min(form.fields.len() - 1);
+            form.fields[form.at].toggle();
         } else if let ScreenPage::Count(count) = &mut self.overlay.page {
             count.at = place.min(count.last());
         }
@@ -179,9 +180,7 @@ impl Screen {
         {
             form.at = form.fields.len() - 1;
         }
-        let pin_check = self.open_form_mut(view).and_then(|form| form.pin_check());
-        let effect = self.pressed(view, KeyCode::Enter.into());
-        effect.or_else(|| self.send_by_hand(pin_check?))
+        self.pressed(view, KeyCode::Enter.into())
     }
 
     /// Esc would first dismiss a refusal, and then clear a field. A button that says Back must go back.
@@ -253,6 +252,10 @@ impl Screen {
                 dialog.at = row.min(dialog.found.len().saturating_sub(1));
                 self.touch.keyboard = None;
                 return None;
+            }
+            (ScreenStage::Customers, ScreenPage::Customers(dialog)) => {
+                let choice = dialog.choice(row)?;
+                return self.send_by_hand(choice);
             }
             (ScreenStage::Ask | ScreenStage::Report, _) => {
                 return if self.overlay.choose_retendered(row) { None } else { self.correct_cause(row) };

@@ -88,7 +88,7 @@ impl Screen {
             (ScreenStage::Back, ScreenPage::Back(dialog)) => (Focus::Number, Some(&mut dialog.entry)),
             (ScreenStage::Count, ScreenPage::Count(count)) => (Focus::Number, Some(count.field())),
             (ScreenStage::Search, ScreenPage::Search(search)) if search.at.is_none() => (Focus::Text, None),
-            (ScreenStage::Receipts, _) => (Focus::Text, None),
+            (ScreenStage::Receipts | ScreenStage::Customers, _) => (Focus::Text, None),
             _ => (Focus::Keys, None),
         }
     }

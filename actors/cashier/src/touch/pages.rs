@@ -4,6 +4,7 @@ mod bar;
 mod button;
 mod closing;
 mod count;
+mod customers;
 mod display;
 mod keyboard;
 mod kiosk;
@@ -35,6 +36,7 @@ use crate::actions::CashierAction;
 use crate::model::view_model;
 use crate::screen::{CashierMenu, CountDialog, ReceiptsDialog, Screen, ScreenPage, ScreenStage, ShiftClosing};
 use crate::texts::ScreenTexts;
+use crate::texts::capitalised;
 use bar::TopBar;
 
 const TINTS: [&str; 5] = ["sky", "wheat", "leaf", "rose", "lilac"];
@@ -128,10 +130,6 @@ fn initials(name: &str) -> String {
 }
 
 /// The terminal's refusals and labels begin with a small letter.
-fn capitalised(text: &str) -> String {
-    let mut letters = text.chars();
-    letters.next().map(|first| first.to_uppercase().chain(letters).collect()).unwrap_or_default()
-}
 
 #[derive(Template)]
 #[template(path = "touch/till.html")]

@@ -147,6 +147,26 @@ pub async fn write_again(db: &dyn Executor, action: &TrailAction) -> Result<(), 
     Ok(())
 }
 
+/// Takes all but the number `subject` out of its entries in the log and in the trail, for an erasure. `redact_redo` does
+/// the same to what a restore would do again.
+pub async fn redact(
+    transaction: &DatabaseTransaction,
+    area: &str,
+    subject: &str,
+    redact_redo: impl Fn(&mut trail::Redo),
+) -> Result<(), DbErr> {
+    let update = "UPDATE change_log SET name = '', fields = '{}' WHERE area = $1 AND subject = $2";
+    crate::sql(update, [area.into(), subject.into()]).execute(transaction).await?;
+    // An action's subject has the name behind the number.
+    let start = format!("%\"subject\":\"{subject}");
+    let select = "SELECT body FROM trail_action WHERE area = $1 AND (body LIKE $2 OR body LIKE $3)";
+    let values = [area.into(), format!("{start} %").into(), format!("{start}\"%").into()];
+    for body in crate::sql(select, values).fetch_column::<String>(transaction).await? {
+        trail::redact(transaction, &body, subject, &redact_redo).await?;
+    }
+    Ok(())
+}
+
 /// Writes to the log and to the trail. A change in which nothing differs is left out, but a restore still redoes it.
 /// `who` is empty for a command or a partner's file.
 pub async fn write(

@@ -17,7 +17,9 @@ use crate::sqlite_error::SqliteFailure;
 use crate::{NodeSchema, QueryExt, backup, lease, sqlite_options};
 
 /// How long a writer waits for a lock that another process holds.
-const BUSY_TIMEOUT: Duration = Duration::from_secs(5);
+pub(crate) const BUSY_TIMEOUT: Duration = Duration::from_secs(5);
+const WIPE_TRIES_MAX: usize = 10;
+const WIPE_PAUSE: Duration = Duration::from_millis(20);
 const WRITER: PoolSize = PoolSize { connections_max: 1, cache_kib: 8 * 1024 };
 
 /// The thread of a connection reads this many rows before it waits for the caller. With the driver's 50 it is woken
@@ -138,6 +140,21 @@ impl Database {
             return Err(DbErr::Custom(advice.to_owned()));
         }
         Ok(())
+    }
+
+    /// Empties SQLite's write-ahead log, which has earlier states of the rows that were just erased. A long read, such
+    /// as a backup's, prevents that without holding the writer up; later writes then overwrite the log.
+    pub async fn wipe_log(&self) {
+        if self.writer.get_database_backend() != sea_orm::DbBackend::Sqlite {
+            return;
+        }
+        for _ in 0..WIPE_TRIES_MAX {
+            match crate::frozen::empty_log(&self.writer).await {
+                Ok(true) => return,
+                Ok(false) => tokio::time::sleep(WIPE_PAUSE).await,
+                Err(error) => return tracing::warn!(%error, "the database's log was not wiped"),
+            }
+        }
     }
 
     /// Open, or make, the SQLite file and bring its schema up to date. A copy from before an upgrade stays beside it.
@@ -332,6 +349,8 @@ fn file_options(url: &str, pool: PoolSize, page_bytes: u32) -> ConnectOptions {
                 .pragma("cache_size", format!("-{}", pool.cache_kib))
                 // Statement journals are small, so keep them in memory.
                 .pragma("temp_store", "MEMORY")
+                // An erased customer or a replaced secret must not stay in the file's free space.
+                .pragma("secure_delete", "ON")
                 .pragma("wal_autocheckpoint", CHECKPOINT_PAGES.to_string())
         });
     options

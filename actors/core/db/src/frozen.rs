@@ -11,7 +11,7 @@ use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use sea_orm::{ConnectOptions, DatabaseConnection, DatabaseTransaction, DbErr, FromQueryResult};
+use sea_orm::{ConnectOptions, DatabaseConnection, DatabaseTransaction, DbErr, FromQueryResult, sqlx};
 
 use crate::QueryExt;
 use crate::database::{begin_deferred, connect};
@@ -113,6 +113,24 @@ async fn try_to_freeze(pool: &DatabaseConnection) -> Result<Option<DatabaseTrans
     }
     reader.rollback().await?;
     Ok(None)
+}
+
+/// Returns whether the log is empty now. It waits for no reader.
+pub(crate) async fn empty_log(pool: &DatabaseConnection) -> Result<bool, DbErr> {
+    if !move_log(pool).await? {
+        return Ok(false);
+    }
+    let mut connection = pool.get_sqlite_connection_pool().acquire().await.map_err(sqlx_error)?;
+    let statements = format!(
+        "PRAGMA busy_timeout = 0; PRAGMA wal_checkpoint(TRUNCATE); PRAGMA busy_timeout = {}",
+        crate::database::BUSY_TIMEOUT.as_millis()
+    );
+    let rows = sqlx::raw_sql(sqlx::AssertSqlSafe(statements)).fetch_all(&mut *connection).await.map_err(sqlx_error)?;
+    Ok(rows.get(1).is_some_and(|checkpoint| sqlx::Row::get::<i64, _>(checkpoint, 0) == 0))
+}
+
+fn sqlx_error(error: sqlx::Error) -> DbErr {
+    DbErr::Custom(error.to_string())
 }
 
 /// Returns whether all of the log is in the file now.

@@ -9,14 +9,14 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use data_encoding::HEXLOWER_PERMISSIVE;
-use sea_orm::{DatabaseTransaction, DbBackend, DbErr};
+use sea_orm::{DatabaseTransaction, DbErr};
 use serde::Serialize;
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde_json::{Value, json};
 
 pub use self::sealing::SealingKey;
 use crate::database::Database;
-use crate::{Executor, QueryExt, node_settings};
+use crate::{Executor, node_settings};
 
 const SEALED_PREFIX: &str = "openstore-sealed:";
 const PURPOSE: &[&str] = &["stored secret"];
@@ -162,19 +162,10 @@ impl SecretBox {
                 continue;
             }
             let transaction = database.begin().await?;
-            erase_freed_bytes(&transaction, "ON").await?;
             let value: Value = self.read_for_update(&transaction, setting).await?;
             self.write(&transaction, setting, &value).await?;
-            erase_freed_bytes(&transaction, "OFF").await?;
             transaction.commit().await?;
         }
         Ok(())
     }
-}
-
-async fn erase_freed_bytes(transaction: &DatabaseTransaction, mode: &str) -> Result<(), DbErr> {
-    if transaction.backend() == DbBackend::Sqlite {
-        crate::sql(format!("PRAGMA secure_delete = {mode}"), []).execute(transaction).await?;
-    }
-    Ok(())
 }

@@ -266,3 +266,20 @@ fn decompress(state: &str) -> Option<Box<RawValue>> {
     let json = zstd::bulk::decompress(&BASE64.decode(text.as_bytes()).ok()?, STATE_BYTES_MAX).ok()?;
     RawValue::from_string(String::from_utf8(json).ok()?).ok()
 }
+
+/// Rewrites the stored action `body`, so that only `subject` says what it is about.
+pub async fn redact(
+    db: &dyn Executor,
+    body: &str,
+    subject: &str,
+    redact_redo: impl Fn(&mut Redo),
+) -> Result<(), DbErr> {
+    let mut action: TrailAction = crate::json::from_json(body)?;
+    subject.clone_into(&mut action.subject);
+    action.details.clear();
+    action.fields.clear();
+    action.logged.iter_mut().for_each(|logged| logged.name.clear());
+    action.redo.iter_mut().for_each(redact_redo);
+    let update = "UPDATE trail_action SET body = $1 WHERE id = $2";
+    crate::sql(update, [action.to_json().into(), action.id.into()]).execute(db).await.map(drop)
+}

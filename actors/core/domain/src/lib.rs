@@ -15,6 +15,7 @@ pub mod books;
 pub mod business_day;
 pub mod claims;
 pub mod country;
+pub mod customer;
 pub mod customer_order;
 pub mod dish;
 pub mod drawer;

@@ -4,7 +4,7 @@
 //! Of those for one place the last to begin wins. Without any, the item's own price holds.
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::{DateTime, FixedOffset, NaiveDateTime, TimeDelta};
 use schemars::JsonSchema;
@@ -49,6 +49,9 @@ pub struct PriceDocument {
     pub id: u32,
     pub name: String,
     pub kind: PriceKind,
+    /// With the id of a price list, only the customers on it get these prices. The kind is then `member`.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub list: String,
     /// In each store's own time; `until` is exclusive.
     #[schemars(pattern(LOCAL_TIME_PATTERN))]
     pub from: Option<NaiveDateTime>,
@@ -84,6 +87,7 @@ impl PriceDocument {
         check_text("name", &self.name, NAME_CHARS_MAX)?;
         check_period(self.from, self.until)?;
         check_count("stores", self.stores.len(), PLACES_MAX)?;
+        require!(self.list.is_empty() || self.kind == PriceKind::Member, "list", "bad-list-kind");
         require!((1..=ROWS_MAX).contains(&self.rows.len()), "rows", "bad-rows", max = ROWS_MAX);
         let mut seen = BTreeSet::new();
         for row in &self.rows {
@@ -126,6 +130,9 @@ pub fn with_ending(price: Money, ending: Money) -> Money {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ItemPrices {
     pub entries: Vec<PriceEntry>,
+    /// It has the prices of each price list, by its id. They stand apart so that an older till gives them to nobody.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub lists: BTreeMap<String, ItemPrices>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -170,6 +177,15 @@ impl PriceEntry {
 }
 
 impl ItemPrices {
+    /// Returns the entries of a price list, or those for everybody if `list` is empty.
+    pub fn entries_mut(&mut self, list: &str) -> &mut Vec<PriceEntry> {
+        if list.is_empty() { &mut self.entries } else { &mut self.lists.entry(list.to_owned()).or_default().entries }
+    }
+
+    pub fn list_price(&self, query: PriceQuery<'_>, list: &str) -> Option<Price> {
+        self.lists.get(list)?.price(query, query.at.naive_local(), PriceKind::Member)
+    }
+
     fn winner(
         &self,
         query: PriceQuery<'_>,
@@ -216,6 +232,8 @@ impl ItemPrices {
         let price = |kind| self.price(query, query.at.naive_local(), kind);
         facts.member_price = price(PriceKind::Member);
         facts.staff_price = price(PriceKind::Staff);
+        facts.list_prices =
+            self.lists.keys().filter_map(|list| Some((list.clone(), self.list_price(query, list)?))).collect();
         facts.least_price = price(PriceKind::Least).or(facts.least_price);
     }
 
@@ -244,5 +262,7 @@ impl ItemPrices {
             }
             is_kept
         });
+        self.lists.values_mut().for_each(|listed| listed.forget_old(now));
+        self.lists.retain(|_, listed| !listed.entries.is_empty());
     }
 }

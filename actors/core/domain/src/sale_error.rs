@@ -387,6 +387,12 @@ pub enum SaleError {
         "only a sale of this shift, without returns, paid with money or on account, can be corrected: make a return"
     )]
     NotCorrectable,
+    #[error("a new customer needs a name")]
+    CustomerUnnamed,
+    #[error("this is not a phone number")]
+    BadPhone,
+    #[error("too many new customers wait for the head office: sell without a customer until it answers")]
+    TooManyNewCustomers,
     #[error("the sale was already paid this way")]
     SameTender,
 

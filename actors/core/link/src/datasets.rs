@@ -47,6 +47,11 @@ pub struct DatasetRow {
     pub body: Vec<u8>,
 }
 
+/// After such changes a node must wipe its database's log, which still has the earlier rows.
+pub fn erases_somebody(dataset: &str, changes: &[DatasetRow]) -> bool {
+    dataset == messages::v1::catalogue::CUSTOMERS && changes.iter().any(|change| change.deleted)
+}
+
 /// The encoded size of a row in a chunk.
 pub(crate) fn row_bytes(row: &DatasetRow) -> usize {
     row.key.len() + row.body.len() + ROW_ENVELOPE_BYTES

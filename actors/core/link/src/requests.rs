@@ -17,8 +17,8 @@ pub use forwarder::RequestForwarder;
 pub use refusal::{RequestRefusal, require_store};
 pub use router::{DuplicateRoute, RequestHandler, RequestRouter, Responder};
 pub use shared::{
-    AuthoriseRpc, BusinessDayRpc, ClaimMarkRpc, ClaimUsesRpc, CustomerOrdersRpc, FindSaleRpc, IdentifyRpc,
-    ItemStockRpc, ListParkedRpc, MailReceiptRpc, ProgramRpc, ReleaseRpc, RenewRpc, SalvagedReceiptsRpc,
+    AddCustomersRpc, AuthoriseRpc, BusinessDayRpc, ClaimMarkRpc, ClaimUsesRpc, CustomerOrdersRpc, FindSaleRpc,
+    IdentifyRpc, ItemStockRpc, ListParkedRpc, MailReceiptRpc, ProgramRpc, ReleaseRpc, RenewRpc, SalvagedReceiptsRpc,
     SearchReceiptsRpc, StoreTimeRpc, TakeParkedRpc, TillOperationsRpc, TillPresenceRpc,
 };
 

@@ -8,8 +8,7 @@ use link::datasets::DatasetSource;
 use link::datasets::read::by_keys;
 use link::datasets::table::TableDatasets;
 use link::notifier::{Notifier, POLL_INTERVAL};
-use messages::v1::business::PaymentWay;
-use messages::v1::business::{BUSINESS, Business, Directory};
+use messages::v1::business::{BUSINESS, Business, Directory, PAYMENT_WAYS, PRICE_LISTS};
 use runtime::actor::{Actor, Scope};
 use runtime::clock::Clock;
 use runtime::spec::{ChildSpec, StartError};
@@ -19,11 +18,16 @@ use tokio::sync::{Mutex, watch};
 /// Rows that one query reads.
 const PAGE_ROWS: u64 = 2_000;
 
-/// A directory with the business, its ways to pay and no stores, for commands and imports, which have only the database.
+/// A directory with the business, its ways to pay, its price lists and no stores, for commands and imports, which have only the database.
 pub async fn read_business(database: &dyn Executor) -> Result<Directory, DbErr> {
     let mut records = by_keys::<Business>(database, BUSINESS, [Business::KEY]).await?;
-    let payment_ways = by_keys(database, BUSINESS, [PaymentWay::KEY]).await?.into_values().next().unwrap_or_default();
-    Ok(Directory { business: records.remove(Business::KEY), payment_ways, ..Directory::default() })
+    let mut lists = by_keys(database, BUSINESS, [PAYMENT_WAYS, PRICE_LISTS]).await?;
+    Ok(Directory {
+        business: records.remove(Business::KEY),
+        payment_ways: lists.remove(PAYMENT_WAYS).unwrap_or_default(),
+        price_lists: lists.remove(PRICE_LISTS).unwrap_or_default(),
+        ..Directory::default()
+    })
 }
 
 /// The machine's clock in the zone of the business as `reader` has it now. It is for a command, which runs briefly.

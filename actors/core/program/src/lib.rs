@@ -4,6 +4,7 @@
 
 pub mod books;
 pub mod commands;
+pub mod customers;
 pub mod directory;
 pub mod events;
 pub mod feature;

@@ -106,7 +106,7 @@ pub(crate) fn item_term(code: &str, name: &str) -> String {
 #[derive(Debug)]
 enum TermPattern {
     OneOf(BTreeSet<String>),
-    Ending(String),
+    Endings(BTreeSet<String>),
     ItemCode(String),
     ItemWords(SearchText),
 }
@@ -123,9 +123,10 @@ impl SearchClause {
         SearchClause { field, pattern: TermPattern::OneOf(terms.into_iter().map(|term| term.to_string()).collect()) }
     }
 
-    /// Selects cards or customers by up to four last characters of `number`.
-    pub fn ending_like(field: IndexField, number: &str) -> SearchClause {
-        SearchClause { field, pattern: TermPattern::Ending(ending(number).to_owned()) }
+    /// Selects cards or customers by up to four last characters of any of `numbers`.
+    pub fn ending_like(field: IndexField, numbers: &[String]) -> SearchClause {
+        let endings = numbers.iter().map(|number| ending(number).to_owned());
+        SearchClause { field, pattern: TermPattern::Endings(endings.collect()) }
     }
 
     /// Both minutes are included. An end before the start is on the next day.
@@ -146,7 +147,7 @@ impl SearchClause {
     pub(crate) fn accepts(&self, term: &str) -> bool {
         match &self.pattern {
             TermPattern::OneOf(terms) => terms.contains(term),
-            TermPattern::Ending(ending) => term.ends_with(ending),
+            TermPattern::Endings(endings) => endings.iter().any(|ending| term.ends_with(ending)),
             TermPattern::ItemCode(sought) => term.split_once('\n').is_some_and(|(_, code)| code == sought),
             TermPattern::ItemWords(words) => term.split_once('\n').is_some_and(|(wording, _)| words.matches(wording)),
         }
@@ -157,7 +158,7 @@ impl SearchClause {
         match &self.pattern {
             TermPattern::ItemCode(sought) => code == sought,
             TermPattern::ItemWords(words) => has_words(code, name, words),
-            TermPattern::OneOf(_) | TermPattern::Ending(_) => false,
+            TermPattern::OneOf(_) | TermPattern::Endings(_) => false,
         }
     }
 }

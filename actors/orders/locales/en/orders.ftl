@@ -159,6 +159,7 @@ bad-collected = { $quantity } of { $name } were handed over, so the line needs a
 bad-paid-quote = an order that was paid for or collected in part cannot become a quote
 bad-changed-meanwhile = somebody has changed the order meanwhile: look at it above, and save again
 bad-key-reused = this Idempotency-Key was used for another request
+bad-customer = no customer has the id or card { $given }
 bad-order-held = receipt { $receipt } is being paid for this order at a till: wait until it has ended
 bad-order-ended = this order is cancelled, or was handed over
 bad-quote-expired = this quote has expired: give it a later day first

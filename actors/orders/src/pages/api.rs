@@ -122,6 +122,7 @@ async fn list(page: Page<ViewOrders, OrderBook>, query: Query<OrderApiQuery>) ->
         stages: query.stage.as_slice(),
         text: &query.find,
         due_before: None,
+        customer: None,
         after: query.after,
     };
     let orders = records::list(&page.database.reader, &filter, PAGE_ROWS).await.map_err(HttpError::internal)?;
@@ -252,7 +253,7 @@ async fn price(
     let page = &page.erase_right();
     let store = chosen_store(page, &query.store).map_err(|invalid| refusal(page, invalid.into()))?;
     let code = path.item.replace('\0', "");
-    let found = priced_items(&page.database.reader, &store, page.now_at(store.as_str()), vec![&code]).await;
+    let found = priced_items(&page.database.reader, &store, page.now_at(store.as_str()), vec![&code], None).await;
     let item = found.map_err(HttpError::internal)?.remove(&code);
     let unknown = || {
         HttpError::not_found(as_sentence(&page.l10n.tr_with("bad-no-item", [("given", sheets::excerpt(&code).into())])))

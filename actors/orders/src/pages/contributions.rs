@@ -1,4 +1,4 @@
-//! Finds orders and invoices for the site's search, and puts the orders that need somebody into the inbox.
+//! Finds orders and invoices for searches and customers' pages, and puts the orders that need somebody into the inbox.
 
 use std::rc::Rc;
 
@@ -19,24 +19,38 @@ use crate::rights::ViewOrders;
 pub(super) async fn contribute(page: OrdersPage, topic: Rc<PageTopic>) -> ContributionResult {
     let answer = match &*topic {
         PageTopic::Search(text) if page.may(ViewOrders) && !text.is_empty() => for_search(&page, text.as_str()).await,
+        PageTopic::Customer { numbers, .. } if page.may(ViewOrders) => for_customer(&page, numbers).await,
         PageTopic::Inbox if page.may(ViewOrders) => for_inbox(&page).await,
         _ => Ok(Contribution::default()),
     };
     answer.map_err(HttpError::internal)
 }
 
-async fn for_search(page: &OrdersPage, text: &str) -> Result<Contribution, DbErr> {
-    let reader = &page.database.reader;
-    let stores = &page.principal.stores;
-    let filter = OrderFilter { stores: stores.only(), text, ..OrderFilter::default() };
-    let order_row = |order: CustomerOrderSummary| PanelRow {
+fn order_row(page: &OrdersPage, order: CustomerOrderSummary) -> PanelRow {
+    PanelRow {
         icon: "basket",
         title: format!("{} {}", kind_name(&page.l10n, order.kind), order.number),
         href: address(order.id),
         note: dotted(&[&order.customer.name, &page.l10n.day(order.placed_on)]),
         value: page.amount(order.total),
         ..PanelRow::default()
-    };
+    }
+}
+
+async fn for_customer(page: &OrdersPage, numbers: &[String]) -> Result<Contribution, DbErr> {
+    let digits = Vec::from_iter(numbers.iter().filter_map(|number| domain::loyalty::phone::digits(number)));
+    let customer = Some(digits.iter().map(String::as_str).collect());
+    let filter = OrderFilter { stores: page.principal.stores.only(), customer, ..OrderFilter::default() };
+    let orders = records::list(&page.database.reader, &filter, SEARCH_HITS_MAX).await?;
+    let rows = Vec::from_iter(orders.into_iter().map(|order| order_row(page, order)));
+    let panel = (!rows.is_empty()).then(|| Panel { title: page.tr("menu-orders"), rows, ..Panel::default() });
+    Ok(Contribution::of_panels(Vec::from_iter(panel)))
+}
+
+async fn for_search(page: &OrdersPage, text: &str) -> Result<Contribution, DbErr> {
+    let reader = &page.database.reader;
+    let stores = &page.principal.stores;
+    let filter = OrderFilter { stores: stores.only(), text, ..OrderFilter::default() };
     let invoice_row = |invoice: CustomerInvoice| PanelRow {
         icon: "receipt",
         title: invoice_title(&page.l10n, &invoice),
@@ -48,7 +62,11 @@ async fn for_search(page: &OrdersPage, text: &str) -> Result<Contribution, DbErr
     let orders = records::list(reader, &filter, SEARCH_HITS_MAX).await?;
     let invoices = invoices::list(reader, stores, text, None, SEARCH_HITS_MAX).await?;
     let mut panels = vec![
-        Panel { title: page.tr("menu-orders"), rows: orders.into_iter().map(order_row).collect(), ..Panel::default() },
+        Panel {
+            title: page.tr("menu-orders"),
+            rows: orders.into_iter().map(|order| order_row(page, order)).collect(),
+            ..Panel::default()
+        },
         Panel {
             title: page.tr("menu-invoices"),
             rows: invoices.into_iter().map(invoice_row).collect(),

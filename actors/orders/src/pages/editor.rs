@@ -105,6 +105,7 @@ impl CustomerOrderForm {
             kind: CustomerOrderKind::ALL.into_iter().find(|kind| kind_word(*kind) == self.kind).unwrap_or_default(),
             store: self.store.clone(),
             customer: OrderCustomer {
+                id: String::new(),
                 name: self.name.clone(),
                 phone: self.phone.clone(),
                 email: self.email.clone(),

@@ -119,6 +119,11 @@ async fn known_values(page: &OrdersPage, typed: &str) -> Result<Value, OrderBook
     {
         values["reference"] = json!(order.terms.reference);
         customer = order.terms.customer;
+    } else if let Some(number) = &receipt.customer
+        && let Some(record) = program::customers::by_number(reader, number).await?.record
+    {
+        customer.name.clone_from(&record.contact.company);
+        customer.fill_from(&record);
     }
     values["name"] = json!(customer.name);
     values["address"] = json!(customer.address);

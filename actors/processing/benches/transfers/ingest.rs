@@ -55,7 +55,7 @@ impl Store {
     async fn talk(&mut self, first: ToRoot) {
         let mut messages = vec![first];
         while !messages.is_empty() {
-            let body = RootRequest { node: self.machine.me(), messages, waits: false }.to_body();
+            let body = RootRequest { node: self.machine.me(), messages, waits: false, has_contacts: true }.to_body();
             let answer = self.root.handle(&self.peer, AccountsSyncRpc::ID, body).await.expect("answered");
             let answered: RootResponse = from_body(&answer).expect("an answer");
             messages = if self.machine.is_enrolled() {

@@ -115,14 +115,14 @@ pub(crate) async fn change<R, E>(
 where
     anyhow::Error: From<E>,
 {
-    change_noted(at, work, |_, block| crate::recovery::actions_of(block)).await
+    change_noted(at, work, |_, root, block| crate::recovery::actions_of(root, block)).await
 }
 
 /// Works like [`change`], and writes the result of `actions` to the trail.
 pub(super) async fn change_noted<R, E>(
     at: &HqLocation,
     work: impl FnOnce(&mut Root, InputTime) -> Result<R, E>,
-    actions: impl FnOnce(&R, &Block) -> Vec<TrailAction>,
+    actions: impl FnOnce(&R, &Root, &Block) -> Vec<TrailAction>,
 ) -> anyhow::Result<R>
 where
     anyhow::Error: From<E>,
@@ -180,7 +180,7 @@ async fn change_in<R, E>(
     clock: &Clock,
     head_note: Option<HeadNote>,
     work: impl FnOnce(&mut Root, InputTime) -> Result<R, E>,
-    actions: impl FnOnce(&R, &Block) -> Vec<TrailAction>,
+    actions: impl FnOnce(&R, &Root, &Block) -> Vec<TrailAction>,
 ) -> anyhow::Result<R>
 where
     anyhow::Error: From<E>,
@@ -195,7 +195,7 @@ where
     root.mark_time(now);
     let outcome = work(&mut root, now)?;
     if let Some(SealedBlock { block, pages, .. }) = sealer.seal(&mut root, now) {
-        let actions = actions(&outcome, &block);
+        let actions = actions(&outcome, &root, &block);
         let database = if actions.is_empty() { None } else { Some(at.open().await?) };
         store.append(block, pages).await?;
         if let Some(database) = database {

@@ -1,6 +1,7 @@
 //! Commands that change accounts while the head office is not running.
 
 use anyhow::Context;
+use domain::customer::Contact;
 use domain::ids::OperatorNumber;
 use domain::tender::Wallet;
 use program::hq_location::HqLocation;
@@ -32,8 +33,15 @@ pub(super) async fn add(new: NewCustomerArgs) -> anyhow::Result<()> {
         .as_deref()
         .map(|text| birthday(text, DateOrder::Unknown).or(Err(ChangeError::Birthday)))
         .transpose()?;
-    let numbers = new.card.into_iter().chain(new.phone).collect();
-    let customer = changes::NewCustomer { name: new.name, numbers, birthday, brought_by: new.brought_by, wallets };
+    let contact = Contact { phones: new.phone, email: new.email.unwrap_or_default(), ..Contact::default() };
+    let customer = changes::NewCustomer {
+        name: new.name,
+        cards: new.card,
+        contact,
+        birthday,
+        brought_by: new.brought_by,
+        wallets,
+    };
     let owner = change(&new.at, |root, now| changes::open(root, customer, now)).await?;
     println!("customer {owner}");
     Ok(())
@@ -152,7 +160,7 @@ pub(super) async fn issue_gift(at: &HqLocation, batch: GiftCardBatch, by: String
         gift::check_label(root, &batch)?;
         gift::issue(root, &batch, &random, &OperatorNumber(by.clone()), now)
     };
-    let issued = change_noted(at, issue, |cards, _| actions_of_gift_cards(&by, cards)).await?;
+    let issued = change_noted(at, issue, |cards, _, _| actions_of_gift_cards(&by, cards)).await?;
     for card in issued.iter().flat_map(|card| &card.customer.cards) {
         println!("{}", card.number);
     }

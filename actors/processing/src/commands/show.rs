@@ -40,7 +40,7 @@ pub(super) async fn customer(number: &str, output: &OutputArgs) -> anyhow::Resul
     let names = StoreNames::of(&root);
     let notation = Notation::at(&output.at).await?;
     print(&tables::customers(&english(), notation, std::slice::from_ref(customer)), output.format)?;
-    print(&tables::cards(&english(), notation, customer, true), output.format)?;
+    print(&tables::cards(&english(), notation, customer, &customer.cards_and_phones(), true), output.format)?;
     print(&tables::wallets(notation, &wallets), output.format)?;
     print(&tables::exposure(&english(), notation, &wallets, &names), output.format)
 }

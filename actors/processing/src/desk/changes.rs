@@ -1,7 +1,9 @@
 //! Changes to a customer: registration, cards, wallets, and requests that need a second person.
 
+use domain::customer::{Contact, is_phone};
 use domain::ids::OperatorNumber;
 use domain::tender::Wallet;
+use domain::validation::ValidationError;
 
 use super::notation::OtherCurrency;
 use super::words::{BadAmount, decimal, signed_amount, wallet_of};
@@ -30,6 +32,8 @@ pub enum ChangeError {
     PaidOn,
     #[error("this is not a phone number")]
     Phone,
+    #[error("{}", super::import::explained(&super::english(), .0))]
+    Contact(ValidationError),
     #[error("the programme of points is a number above zero")]
     Asset,
     #[error("choose a wallet")]
@@ -49,21 +53,33 @@ pub enum ChangeError {
 #[derive(Clone, Debug, Default)]
 pub struct NewCustomer {
     pub name: String,
-    pub numbers: Vec<String>,
+    pub cards: Vec<String>,
+    pub contact: Contact,
     pub birthday: Option<(u32, u32)>,
     /// A card or phone of the customer who referred this one.
     pub brought_by: Option<String>,
     pub wallets: Vec<CustomerWallet>,
 }
 
+pub(crate) fn new_id() -> String {
+    domain::customer::new_id(uuid::Uuid::from_u128(rand::random()))
+}
+
 pub fn open(root: &mut Root, new: NewCustomer, now: InputTime) -> Result<u64, ChangeError> {
-    let name = name_of(&new.name)?;
-    let cards = new.numbers.into_iter().map(Card::new).collect();
+    let NewCustomer { name, cards, mut contact, birthday, brought_by, wallets } = new;
+    let name = name_of(&name)?;
+    // Released commands take any text for a phone. One that nobody could dial is a card's number.
+    let odd_phones = Vec::from_iter(contact.phones.extract_if(.., |number| !is_phone(number)));
+    contact.check().map_err(ChangeError::Contact)?;
+    let cards = cards.into_iter().chain(odd_phones).map(Card::new).collect();
     root.mark_time(now);
-    let referred_by = new.brought_by.map(|number| root.owner_of(&number)).transpose()?;
-    let birthday = new.birthday;
-    let wallets = new.wallets;
-    Ok(root.open_customer(Customer { name, cards, birthday, referred_by, wallets, ..Customer::default() })?)
+    let referred_by = brought_by.map(|number| root.owner_of(&number)).transpose()?;
+    let mut customer = Customer { name, cards, birthday, referred_by, wallets, ..Customer::default() };
+    if let Some(twice) = contact.phones.iter().find(|number| customer.cards.iter().any(|it| it.number == **number)) {
+        return Err(PeopleError::NumberTwice(twice.clone()).into());
+    }
+    *customer.contact_mut(new_id) = contact;
+    Ok(root.open_customer(customer)?)
 }
 
 pub fn name_of(text: &str) -> Result<String, ChangeError> {

@@ -9,8 +9,10 @@ mod status;
 mod totals;
 mod undo;
 
+use domain::customer::Contact;
 use domain::ids::OperatorNumber;
 use domain::require;
+use domain::search::fold;
 use domain::tender::Wallet;
 use domain::text::masked;
 use domain::validation::ValidationError;
@@ -18,7 +20,7 @@ use imports::{ChangedField, ChangedRow, ChangedValueKind, ImportReport, ImportWo
 use web::forms::explain;
 use web::texts::Localizer;
 
-use super::changes::{ChangeError, submit};
+use super::changes::{ChangeError, new_id, submit};
 use super::gift;
 use super::words::{MONEY_ASSET, birthday_text, decimal, new_operation, wallet_of};
 use crate::machine::InputTime;
@@ -140,7 +142,7 @@ impl CustomerTally {
             &mut self.changes
         };
         if listed.len() < LISTED_MAX {
-            let code = shown_number(&new, &entry.numbers[0]);
+            let code = shown_number(&new, entry.numbers.first().map_or(entry.email(), String::as_str));
             listed.push(ChangedRow { line: entry.row, code, name: new.name.clone(), is_new, fields });
         }
         Some(new)
@@ -201,12 +203,18 @@ fn is_credit(held: &CustomerWallet) -> bool {
 }
 
 /// All that an import can change in a customer.
-fn values(customer: &Customer) -> [(CustomerField, String); 5] {
-    let numbers = customer.cards.iter().map(|card| shown_number(customer, &card.number));
+fn values(customer: &Customer) -> [(CustomerField, String); 10] {
+    let numbers = customer.cards_and_phones().into_iter().map(|card| shown_number(customer, &card.number));
+    let contact = customer.contact.as_deref().cloned().unwrap_or_default();
     let credit = customer.wallets.iter().find(|held| is_credit(held));
     [
         (CustomerField::Name, customer.name.clone()),
         (CustomerField::Card, numbers.collect::<Vec<_>>().join(", ")),
+        (CustomerField::Email, contact.email),
+        (CustomerField::Company, contact.company),
+        (CustomerField::Address, contact.address),
+        (CustomerField::Note, contact.note),
+        (CustomerField::WantsOffers, if contact.wants_offers { "yes" } else { "no" }.to_owned()),
         (CustomerField::Birthday, customer.birthday.map(birthday_text).unwrap_or_default()),
         (CustomerField::Blocked, if customer.blocked { "yes" } else { "no" }.to_owned()),
         (CustomerField::CreditLimit, credit.map(|held| decimal(held.limit)).unwrap_or_default()),
@@ -230,7 +238,21 @@ fn merged<'r>(
         require!(fits, "", "refused-number-taken", number = number, customer = known.owner);
     }
 
+    let old = old.or_else(|| by_email(root, entry));
+
     let mut new = old.cloned().unwrap_or_else(|| blank(entry, programmes));
+    if let Some(given) = entry.contact.as_ref().filter(|_| !entry.is_gift_card) {
+        let phones = cards.extract_if(.., |card| given.phones.contains(&card.number)).map(|card| card.number);
+        let mut contact = Contact { phones: phones.collect(), ..given.clone() };
+        if old.is_none() || contact != Contact::default() || entry.wants_offers.is_some() {
+            let stored = new.contact_mut(new_id);
+            contact.wants_offers = entry.wants_offers.unwrap_or(stored.wants_offers);
+            contact.phones.splice(0..0, std::mem::take(&mut stored.phones));
+            contact.fill_from(std::mem::take(stored));
+            contact.check()?;
+            *stored = contact;
+        }
+    }
     new.cards.extend(cards);
     require!(new.cards.len() <= CARDS_MAX, "", "refused-cards", most = CARDS_MAX);
     new.blocked = entry.blocked.unwrap_or(new.blocked);
@@ -246,6 +268,13 @@ fn merged<'r>(
         _ => {}
     }
     Ok((old, new))
+}
+
+/// A row whose numbers are all new means a known customer only if the name agrees too.
+fn by_email<'r>(root: &'r Root, entry: &CustomerEntry) -> Option<&'r Customer> {
+    let holders = || root.with_email(entry.email()).filter(|_| !entry.is_gift_card);
+    let namesake = holders().find(|known| entry.name.as_ref().is_some_and(|name| fold(name) == fold(&known.name)));
+    namesake.or_else(|| holders().find(|_| entry.numbers.is_empty()))
 }
 
 /// A new customer with the wallets that the row needs.

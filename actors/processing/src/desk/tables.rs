@@ -61,8 +61,9 @@ pub fn customers(l10n: &Localizer, notation: Notation, customers: &[Customer]) -
     let numbers = |customer: &Customer| {
         let number_text =
             |card: &Card| if is_bearer_card(customer) { masked(&card.number) } else { notation.number(&card.number) };
-        customer.cards.iter().map(number_text).collect::<Vec<_>>().join(", ")
+        customer.cards_and_phones().iter().map(number_text).collect::<Vec<_>>().join(", ")
     };
+    let contact = |customer: &Customer| customer.contact.as_deref().cloned().unwrap_or_default();
     let wallets = |customer: &Customer| {
         customer.wallets.iter().map(|held| l10n.word(wallet_word(held.wallet))).collect::<Vec<_>>().join(", ")
     };
@@ -73,6 +74,11 @@ pub fn customers(l10n: &Localizer, notation: Notation, customers: &[Customer]) -
         .text("wallets", |customer| wallets(customer))
         .text("tier", |customer| customer.tier.clone())
         .text("state", |customer| state_text(l10n, customer))
+        .text("email", |customer| contact(customer).email)
+        .text("company", |customer| contact(customer).company)
+        .text("address", |customer| contact(customer).address)
+        .text("note", |customer| contact(customer).note)
+        .word("wants_offers", |customer| if contact(customer).wants_offers { "yes" } else { "no" })
         .table()
 }
 
@@ -86,13 +92,13 @@ pub fn sums(l10n: &Localizer, notation: Notation, sums: &BTreeMap<(u32, AccountK
 }
 
 /// `whole`: do not mask gift card numbers.
-pub fn cards(l10n: &Localizer, notation: Notation, customer: &Customer, whole: bool) -> ReportTable {
+pub fn cards(l10n: &Localizer, notation: Notation, customer: &Customer, cards: &[Card], whole: bool) -> ReportTable {
     let number = |card: &Card| match (is_bearer_card(customer), whole) {
         (false, _) => notation.number(&card.number),
         (true, true) => card.number.clone(),
         (true, false) => masked(&card.number),
     };
-    ReportBuilder::new(&customer.cards)
+    ReportBuilder::new(cards)
         .text("number", |card| number(card))
         .word("state", |card| card_word(card.state))
         .text("limit_of_a_day", |card| {

@@ -58,6 +58,8 @@ pub mod space {
     pub const LATE_DEBT: u16 = 23;
     /// By operation: when it was first made at the root, if a restore has posted it again.
     pub const ORIGIN: u16 = 24;
+    /// By owner: a customer's name and contacts. These rows enter no block, so that they can be erased.
+    pub const CONTACT: u16 = 25;
 }
 
 /// What one commit writes.

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use domain::customer::{Contact, is_id};
 use domain::loyalty::phone;
 use domain::tender::Wallet;
 use schemars::JsonSchema;
@@ -55,6 +56,10 @@ pub struct Customer {
     /// The personal data was erased, and the account closed for good.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub erased: bool,
+    /// With it, the name stays out of the chain too, and one of the cards is the customer's id. Gift cards, partners'
+    /// customers and those of earlier releases have none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub contact: Option<Box<Contact>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -101,6 +106,69 @@ pub struct CustomerWallet {
 }
 
 impl Customer {
+    pub(crate) fn phones(&self) -> &[String] {
+        self.contact.as_ref().map_or(&[], |contact| &contact.phones)
+    }
+
+    /// Lists all numbers that find the customer: cards, ids and phones.
+    pub fn numbers(&self) -> impl Iterator<Item = &String> {
+        let own_phones = self.phones().iter().filter(|number| self.forward.is_none() && self.card(number).is_none());
+        self.cards.iter().map(|card| &card.number).chain(own_phones)
+    }
+
+    /// Lists the cards that the customer carries, which an id is not.
+    pub(crate) fn carried_cards(&self) -> impl Iterator<Item = &Card> {
+        self.cards.iter().filter(|card| self.contact.is_none() || !is_id(&card.number))
+    }
+
+    /// Lists cards and phones together, as commands, files and the API have them.
+    pub fn cards_and_phones(&self) -> Vec<Card> {
+        let phones = self.numbers().skip(self.cards.len()).map(Card::new);
+        self.carried_cards().cloned().chain(phones).collect()
+    }
+
+    /// Returns what a receipt or an order refers to: see [`domain::customer::CustomerRecord::id`].
+    pub fn id(&self) -> Option<String> {
+        let active = || self.cards.iter().filter(|card| card.state == CardState::Active);
+        let guarded = active().find(|card| card.day_max.is_some() || card.pin.is_some());
+        let chosen = guarded.or(active().find(|card| is_id(&card.number))).or(active().next()).or(self.cards.first());
+        chosen.map(|card| phone::digits(&card.number).unwrap_or_else(|| card.number.clone()))
+    }
+
+    /// Returns the contact to change. A customer who has no id yet gets `new_id`.
+    pub(crate) fn contact_mut(&mut self, new_id: impl FnOnce() -> String) -> &mut Contact {
+        if !self.cards.iter().any(|card| is_id(&card.number)) {
+            self.cards.push(Card::new(new_id()));
+        }
+        self.contact.get_or_insert_default()
+    }
+
+    /// Tells whether a card or a phone that has found the customer may pay.
+    pub(crate) fn is_active_number(&self, number: &str) -> bool {
+        match self.card(number) {
+            Some(card) => card.state == CardState::Active,
+            None => self.phones().iter().any(|own| phone::same(own, number)),
+        }
+    }
+
+    /// Makes a card of the contact's phone `number`, which can then be blocked or limited, but never erased.
+    pub(crate) fn make_card_of_phone(&mut self, number: &str) {
+        let own = self.contact.as_ref().and_then(|contact| contact.phone(number)).cloned();
+        self.cards.extend(own.filter(|own| self.card(own).is_none()).map(Card::new));
+    }
+
+    /// Returns what may enter a chain (CU-1).
+    pub(crate) fn without_contact(&self) -> Customer {
+        let name = if self.contact.is_some() { String::new() } else { self.name.clone() };
+        Customer { name, contact: None, ..self.clone() }
+    }
+
+    /// Returns what a store of an earlier release needs, which finds and names customers by its book alone.
+    pub(crate) fn for_older_store(&self) -> Customer {
+        let phones = self.numbers().skip(self.cards.len()).map(Card::new);
+        Customer { cards: self.cards.iter().cloned().chain(phones).collect(), contact: None, ..self.clone() }
+    }
+
     /// The card or phone with this number, however it is typed.
     pub fn card(&self, number: &str) -> Option<&Card> {
         let exact = self.cards.iter().find(|card| card.number == number);
@@ -147,6 +215,8 @@ pub(crate) struct CustomerIndex {
     pub(crate) by_number: BTreeMap<String, u64>,
     /// The keys of `by_number` that may be phones, by [`phone::ending`].
     phones: BTreeSet<(u32, String)>,
+    /// It has mail addresses in lower case. A household may share one.
+    emails: BTreeSet<(String, u64)>,
     /// For each customer, those merged into it.
     pub(crate) merged: BTreeMap<u64, BTreeSet<u64>>,
 }
@@ -166,29 +236,38 @@ impl CustomerIndex {
             if let Some(merged) = before.forward.and_then(|into| self.merged.get_mut(&into)) {
                 merged.remove(&customer.owner);
             }
-            for card in &before.cards {
+            for number in before.numbers() {
                 // Another customer may have the card by now.
-                if self.by_number.get(&card.number) == Some(&customer.owner) {
-                    self.by_number.remove(&card.number);
-                    if let Some(key) = phone_key(&card.number) {
+                if self.by_number.get(number) == Some(&customer.owner) {
+                    self.by_number.remove(number);
+                    if let Some(key) = phone_key(number) {
                         self.phones.remove(&key);
                     }
                 }
             }
+            if let Some(key) = email_key(before) {
+                self.emails.remove(&key);
+            }
         }
 
         let by_store = customer.owner & PROVISIONAL != 0;
-        for card in &customer.cards {
-            let taken = self.by_number.get(&card.number).is_some_and(|owner| owner & PROVISIONAL == 0);
+        for number in customer.numbers() {
+            let taken = self.by_number.get(number).is_some_and(|owner| owner & PROVISIONAL == 0);
             if !(by_store && taken) {
-                self.by_number.insert(card.number.clone(), customer.owner);
-                self.phones.extend(phone_key(&card.number));
+                self.by_number.insert(number.clone(), customer.owner);
+                self.phones.extend(phone_key(number));
             }
         }
+        self.emails.extend(email_key(&customer));
         if let Some(into) = customer.forward {
             self.merged.entry(into).or_default().insert(customer.owner);
         }
         self.by_owner.insert(customer.owner, customer);
+    }
+
+    pub(crate) fn with_email(&self, email: &str) -> impl Iterator<Item = &Customer> + use<'_> {
+        let email = email.to_lowercase();
+        self.emails.range((email.clone(), 0)..=(email, u64::MAX)).filter_map(|(_, owner)| self.get(*owner))
     }
 
     /// Follow merges to the surviving customer.
@@ -228,6 +307,12 @@ impl CustomerIndex {
         let (first, owner) = forms.iter().min_by_key(|(_, owner)| *owner)?;
         forms.iter().all(|(form, _)| phone::same(form, first)).then_some(*owner)
     }
+}
+
+fn email_key(customer: &Customer) -> Option<(String, u64)> {
+    let contact =
+        customer.contact.as_ref().filter(|contact| !contact.email.is_empty() && customer.forward.is_none())?;
+    Some((contact.email.to_lowercase(), customer.owner))
 }
 
 /// Plain card numbers are left out of the index of phones: a chain may have millions.

@@ -9,6 +9,7 @@
 
 mod budgets;
 mod card_days;
+pub(crate) mod contacts;
 pub(crate) mod days;
 pub mod desk;
 mod erasure;
@@ -104,6 +105,9 @@ pub(crate) struct PeerRow {
     /// reported.
     #[serde(default)]
     doubtful: bool,
+    /// It gets names and phones as a dataset. A store of an earlier release needs them in its book.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    has_contacts: bool,
 }
 
 impl PeerRow {
@@ -175,6 +179,7 @@ pub struct Root {
     nonces: u64,
     pass: days::DailyPass,
     is_redoing: bool,
+    pub(crate) backlog: contacts::ContactBacklog,
 }
 
 /// A store, for operators and tests.
@@ -209,6 +214,7 @@ impl LedgerMachine for Root {
         match row.space {
             space::META => self.meta = read(row)?,
             space::CUSTOMER => self.people.know(read(row)?),
+            space::CONTACT => self.load_contact(number_of(row)?, read(row)?),
             space::PEER => {
                 let (store, row): (NodeId, PeerRow) = read(row)?;
                 self.peers.insert(store, StorePeer { row, ..StorePeer::default() });
@@ -249,6 +255,7 @@ impl LedgerMachine for Root {
     /// Give accounts the limits of their customers.
     fn loaded(&mut self) {
         self.open_wallets();
+        self.publish_all_again();
         self.open_campaigns();
     }
 

@@ -116,6 +116,9 @@ pub struct RootRequest {
     pub messages: Vec<ToRoot>,
     /// Long poll: the root may delay its answer until it has news.
     pub waits: bool,
+    /// The store gets names and phones as a dataset. Those of earlier releases leave it out.
+    #[serde(default)]
+    pub has_contacts: bool,
 }
 
 /// The root's response.

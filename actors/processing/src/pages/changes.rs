@@ -4,18 +4,22 @@ use chrono::NaiveDate;
 use domain::ids::OperatorNumber;
 use domain::money::Money;
 use domain::tender::Wallet;
+use messages::v1::business::Directory;
 use serde::Deserialize;
 use sheets::cell::DateOrder;
 use sheets::cell::plain_amount;
 use web::forms::lenient::Lenient;
+use web::forms::picker::CUSTOMER_OPTIONS;
 use web::forms::stale::is_stamped;
 use web::forms::{Button, Field, FieldKind, Form, button};
 use web::page_layout::Flash;
 use web::texts::Localizer;
 
 use super::customer_view::CustomerView;
-use super::{choices, field};
-use crate::desk::changes::{ChangeError, account_of, add_card, adjusted, name_of, replace_card, set_wallet, submit};
+use super::{choices, contact, field};
+use crate::desk::changes::{
+    ChangeError, account_of, add_card, adjusted, name_of, new_id, replace_card, set_wallet, submit,
+};
 use crate::desk::notation::Notation;
 use crate::desk::tables::numbered;
 use crate::desk::words::{
@@ -64,6 +68,7 @@ pub(super) enum CustomerAction {
     Block,
     Unblock,
     Rename,
+    Details,
     AddCard,
     BlockCard,
     UnblockCard,
@@ -89,13 +94,14 @@ fn action_button(l10n: &Localizer, value: &'static str, label: &str) -> Button {
 /// If the sent form would overwrite a change made since it was opened: that change. Nothing delays a block.
 pub(super) fn stale(
     l10n: &Localizer,
-    notation: Notation,
+    directory: &Directory,
     customer: &Customer,
     sent: &Lenient<CustomerForm>,
 ) -> Option<Flash> {
+    let notation = Notation::of(directory);
     let form = match sent.action {
         CustomerAction::LimitCard | CustomerAction::UnblockCard => card_form(l10n, customer, ""),
-        CustomerAction::Rename => name_form(l10n, customer, ""),
+        CustomerAction::Rename | CustomerAction::Details => details_form(l10n, directory, customer, ""),
         CustomerAction::Brought => referrer_form(l10n, customer, ""),
         CustomerAction::Exempt => exemption_form(l10n, customer, ""),
         CustomerAction::Wallet => limit_form(l10n, notation, customer, ""),
@@ -106,7 +112,7 @@ pub(super) fn stale(
 
 fn card_field(l10n: &Localizer, customer: &Customer, label: &str) -> Field {
     let named = |card: &Card| format!("{} ({})", card.number, l10n.word(card_word(card.state)));
-    field(l10n, "card", label, choices(customer.cards.iter().map(|card| (card.number.clone(), named(card)))))
+    field(l10n, "card", label, choices(customer.carried_cards().map(|card| (card.number.clone(), named(card)))))
 }
 
 fn day_max_field(l10n: &Localizer) -> Field {
@@ -121,7 +127,7 @@ fn card_form(l10n: &Localizer, customer: &Customer, path: &str) -> Form {
     ];
     let mut form = Form::post(l10n.tr("card-change"), path, buttons)
         .fields(vec![card_field(l10n, customer, "field-card"), day_max_field(l10n)]);
-    for Card { number, state, day_max, .. } in &customer.cards {
+    for Card { number, state, day_max, .. } in customer.carried_cards() {
         let label = |key| format!("{number}, {}", l10n.tr(key));
         let limit = day_max.map(decimal).unwrap_or_default();
         form = form.watching(format!("state.{number}"), label("column-state"), l10n.word(card_word(*state)));
@@ -130,12 +136,18 @@ fn card_form(l10n: &Localizer, customer: &Customer, path: &str) -> Form {
     form
 }
 
-fn name_form(l10n: &Localizer, customer: &Customer, path: &str) -> Form {
+pub(super) fn details_form(l10n: &Localizer, directory: &Directory, customer: &Customer, path: &str) -> Form {
     let born = customer.birthday.map(|born| shown_birthday(l10n, born)).unwrap_or_default();
-    Form::post(l10n.tr("customer-rename"), path, vec![action_button(l10n, "rename", "save")]).guarded().fields(vec![
-        field(l10n, "name", "field-name", FieldKind::Text).with(&customer.name),
-        field(l10n, "birthday", "field-birthday", FieldKind::Text).optional().with(born),
-    ])
+    let known = customer.contact.as_deref().cloned().unwrap_or_default();
+    let mut fields = vec![field(l10n, "name", "field-name", FieldKind::Text).with(&customer.name)];
+    fields.extend(contact::main_fields(l10n, &known));
+    fields.push(field(l10n, "birthday", "field-birthday", FieldKind::Text).optional().with(born));
+    fields.extend(contact::further_fields(l10n, directory, &known));
+    let title = l10n.tr("customer-details");
+    Form::post(title.clone(), path, vec![action_button(l10n, "details", "save")])
+        .main_action(title)
+        .guarded()
+        .fields(fields)
 }
 
 fn referrer_form(l10n: &Localizer, customer: &Customer, path: &str) -> Form {
@@ -174,7 +186,7 @@ pub(super) fn card_forms(l10n: &Localizer, CustomerView { customer, .. }: &Custo
     let number = |label| field(l10n, "number", label, FieldKind::Text);
     let add = form("card-add", action_button(l10n, "add_card", "button-add"));
     let mut forms = vec![add.fields(vec![number("field-number"), day_max_field(l10n)])];
-    if !customer.cards.is_empty() {
+    if customer.carried_cards().next().is_some() {
         let replace = form(
             "card-replace",
             action_button(l10n, "replace_card", "button-replace").asks(l10n.tr("card-replace-sure")),
@@ -183,11 +195,7 @@ pub(super) fn card_forms(l10n: &Localizer, CustomerView { customer, .. }: &Custo
         .fields(vec![card_field(l10n, customer, "field-old-card"), number("field-new-number")]);
         forms.extend([card_form(l10n, customer, path), replace]);
     }
-    forms.extend([
-        name_form(l10n, customer, path),
-        referrer_form(l10n, customer, path),
-        exemption_form(l10n, customer, path),
-    ]);
+    forms.extend([referrer_form(l10n, customer, path), exemption_form(l10n, customer, path)]);
     forms
 }
 
@@ -195,7 +203,7 @@ pub(super) fn wallet_forms(l10n: &Localizer, view: &CustomerView, path: &str) ->
     let form = |title, buttons| Form::post(l10n.tr(title), path, buttons);
     let field = |name, label, kind| field(l10n, name, label, kind);
     let mut forms = vec![limit_form(l10n, view.notation, &view.customer, path)];
-    let other = || field("number", "field-other", FieldKind::Text);
+    let other = || field("number", "field-other", FieldKind::Text).suggests(CUSTOMER_OPTIONS);
     if !view.wallets.is_empty() {
         let wallet_field = view.wallet_field(l10n);
         let operation = || operation_text(new_operation());
@@ -215,7 +223,6 @@ pub(super) fn wallet_forms(l10n: &Localizer, view: &CustomerView, path: &str) ->
         forms.push(
             form("wallet-adjust", vec![action_button(l10n, "adjust", "button-ask")])
                 .note(l10n.tr("wallet-adjust-note"))
-                .main_action(l10n.tr("wallet-give"))
                 .hidden("operation", operation())
                 .fields(vec![wallet_field.clone(), sum(), field("reason", "field-reason", FieldKind::Text)]),
         );
@@ -242,6 +249,13 @@ pub(super) fn block_form(l10n: &Localizer, view: &CustomerView, path: &str) -> F
     let exposed = [("amount", l10n.money(Money::from_minor(exposed)).into())];
     let block = action_button(l10n, "block", "button-block").asks(l10n.tr("customer-block-sure"));
     Form::post(l10n.tr("customer-block"), path, vec![block]).note(l10n.tr_with("customer-block-note", exposed))
+}
+
+/// `twin` has the same mail address.
+pub(super) fn twin_form(l10n: &Localizer, twin: &Customer, path: &str) -> Option<Form> {
+    let merge = action_button(l10n, "merge", "button-merge").asks(l10n.tr("merge-sure"));
+    let title = l10n.tr_with("merge-twin", [("name", twin.name.as_str().into())]);
+    Some(Form::post(title, path, vec![merge]).note(l10n.tr("merge-note")).hidden("number", twin.id()?))
 }
 
 pub(super) fn unmerge_form(l10n: &Localizer, merge: u64, from: u64, path: &str) -> Form {
@@ -286,6 +300,7 @@ pub(super) fn apply(
         CustomerAction::Block => root.update_customer(owner, |customer| customer.blocked = true)?,
         CustomerAction::Unblock => root.update_customer(owner, |customer| customer.blocked = false)?,
         CustomerAction::Rename => rename(root, owner, sent, notation.date_order)?,
+        CustomerAction::Details => save_details(root, owner, sent, notation.date_order)?,
         CustomerAction::AddCard => {
             add_card(root, owner, Card { day_max: day_max(sent, notation)?, ..Card::new(number.to_owned()) })?
         }
@@ -298,6 +313,9 @@ pub(super) fn apply(
             require_own_card(root, owner, card_number)?;
             let limit = day_max(sent, notation)?;
             root.update_customer(owner, |customer| {
+                if limit.is_some() {
+                    customer.make_card_of_phone(card_number);
+                }
                 for card in customer.cards.iter_mut().filter(|card| card.number == card_number) {
                     card.day_max = limit;
                 }
@@ -322,7 +340,7 @@ pub(super) fn apply(
             root.update_customer(owner, |customer| customer.tax_certificate = number)?;
         }
         CustomerAction::Merge => {
-            let other = root.owner_of(number)?;
+            let other = other_customer(root, sent)?;
             root.merge_customers(other, owner, now)?;
         }
         CustomerAction::Unmerge => root.unmerge(sent.merge.parse().map_err(|_| PeopleError::NoMerge)?, now)?,
@@ -343,15 +361,43 @@ fn require_own_card(root: &Root, owner: u64, number: &str) -> Result<(), PeopleE
     }
 }
 
+fn typed_birthday(sent: &CustomerForm, order: DateOrder) -> Result<Option<(u32, u32)>, ChangeError> {
+    sent.birthday.as_deref().map(|text| birthday(text, order).or(Err(ChangeError::Birthday))).transpose()
+}
+
+/// Programs that were written for a release send this form, which has no contacts.
 fn rename(root: &mut Root, owner: u64, sent: &Lenient<CustomerForm>, order: DateOrder) -> Result<(), ChangeError> {
     let name = name_of(&sent.name)?;
-    let born = sent.birthday.as_deref().map(|text| birthday(text, order).or(Err(ChangeError::Birthday))).transpose()?;
+    let born = typed_birthday(sent, order)?;
     root.update_customer(owner, |customer| {
         customer.name = name;
         // Only a form that showed the birthday can clear it.
         customer.birthday = if is_stamped(&sent.pairs) { born } else { born.or(customer.birthday) };
     })?;
     Ok(())
+}
+
+fn save_details(
+    root: &mut Root,
+    owner: u64,
+    sent: &Lenient<CustomerForm>,
+    order: DateOrder,
+) -> Result<(), ChangeError> {
+    let name = name_of(&sent.name)?;
+    let born = typed_birthday(sent, order)?;
+    let contact = contact::read(&sent.pairs);
+    contact.check().map_err(ChangeError::Contact)?;
+    root.update_customer(owner, |customer| {
+        customer.name = name;
+        customer.birthday = born;
+        *customer.contact_mut(new_id) = contact;
+    })?;
+    Ok(())
+}
+
+/// A picked customer brings all their numbers.
+fn other_customer(root: &Root, sent: &CustomerForm) -> Result<u64, PeopleError> {
+    root.owner_of(&sent.number).or_else(|_| root.owner_of(sent.number.split(", ").next().unwrap_or_default()))
 }
 
 /// Tells whether the form has booked a payment on a day up to `closed_until`.
@@ -389,7 +435,7 @@ fn move_amount(
             lot: None,
         }
     } else {
-        let other = root.owner_of(&sent.number)?;
+        let other = other_customer(root, sent)?;
         let from = account_of(root, owner, wallet, asset)?;
         let to = account_of(root, other, wallet, asset)?;
         DeskAction::Give2 { from, to, amount: amount(&sum)? }

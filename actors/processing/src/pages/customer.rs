@@ -18,8 +18,8 @@ use web::texts::{Localizer, humanise};
 use super::changes::{CustomerAction, CustomerForm};
 use super::customer_view::CustomerView;
 use super::{
-    AccountsState, PATH, ask, changes, customer_path, file_response, flash_for, list_localizer, list_section, log,
-    operator_of, personal, query_root, render, rule_refusal, statement,
+    AccountsState, PATH, ask, changes, contact, customer_path, file_response, flash_for, list_localizer, list_section,
+    log, operator_of, personal, query_root, render, rule_refusal, statement,
 };
 use crate::desk::notation::Notation;
 use crate::desk::tables::{self, StoreNames, numbered};
@@ -32,6 +32,7 @@ use crate::statement::StatementQuery;
 
 /// Movements shown on a page.
 const LINES_SHOWN: usize = 100;
+const TWINS_SHOWN: usize = 3;
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
@@ -58,7 +59,10 @@ async fn load_view<R>(page: &Page<R, AccountsState>, owner: &str) -> Result<Cust
         let customer = root.customer(owner)?.clone();
         let merges = root.merges().zip(1..).filter(|(merge, _)| merge.into == owner || merge.from == owner);
         let merges = merges.map(|(merge, number)| (number, merge.clone())).collect();
+        let email = customer.contact.as_ref().map_or("", |contact| &contact.email);
+        let twins = root.with_email(email).filter(|twin| twin.owner != owner).take(TWINS_SHOWN).cloned().collect();
         Some(CustomerView {
+            twins,
             customer,
             wallets: root.wallets_now(owner, now.moment.day),
             merges,
@@ -90,6 +94,10 @@ async fn draw<R>(page: &Page<R, AccountsState>, owner: &str, query: &CustomerQue
     let may_change = page.may(ChangeAccounts) && !view.customer.erased;
     let tier = (page.tier)(view.customer.clone()).await.map_err(HttpError::internal)?;
     let mut sections = vec![facts(l10n, &page.site.directory(), &view, tier.as_ref())];
+    if may_change && view.customer.forward.is_none() {
+        sections[0].forms.push(changes::details_form(l10n, &page.site.directory(), &view.customer, &path));
+        sections[0].forms.extend(view.twins.iter().filter_map(|twin| changes::twin_form(l10n, twin, &path)));
+    }
     add_account_sections(&mut sections, l10n, &view, &path, may_change);
 
     if let Some(wallet) = chosen_wallet(&view, query) {
@@ -131,7 +139,7 @@ async fn draw<R>(page: &Page<R, AccountsState>, owner: &str, query: &CustomerQue
         sections.push(personal::section(l10n, &path));
     }
     let figures = view.wallets.iter().map(|wallet| balance_figure(page, wallet)).collect();
-    let numbers = view.customer.cards.iter().map(|card| card.number.clone()).collect();
+    let numbers = view.customer.numbers().cloned().collect();
     let others =
         gather(&page.site, &page.principal, PageTopic::Customer { numbers, may_see_numbers: may_change }).await;
     let layout = PageLayout { flash, tab: PATH, figures, sections, ..PageLayout::default() };
@@ -156,10 +164,11 @@ fn add_account_sections(
     path: &str,
     may_change: bool,
 ) {
+    let carried = Vec::from_iter(view.customer.carried_cards().cloned());
     let mut cards = list_section(
         l10n,
         "cards-title",
-        &tables::cards(l10n, view.notation, &view.customer, may_change),
+        &tables::cards(l10n, view.notation, &view.customer, &carried, may_change),
         "cards-none",
     );
     let mut wallets =
@@ -206,16 +215,20 @@ fn facts(l10n: &Localizer, directory: &Directory, view: &CustomerView, tier: Opt
     let tier = tier.map(|now| tier_text(l10n, now)).or_else(|| non_empty(&customer.tier));
     let brought_by = customer.referred_by.map(|by| numbered(l10n, "customer-number", by));
 
+    let price_list = customer.contact.as_ref().and_then(|contact| directory.price_list_in_use(&contact.price_list));
+
     let mut section = Section::new(numbered(l10n, "customer-title", customer.owner));
     let facts = [
         ("fact-state", Some(tables::state_text(l10n, customer))),
         ("fact-tier", tier),
+        ("column-price-list", price_list.map(str::to_owned)),
         ("fact-brought-by", brought_by),
         ("fact-birthday", customer.birthday.map(|born| shown_birthday(l10n, born))),
         ("fact-home", home),
         ("fact-tax-certificate", customer.tax_certificate.clone()),
     ];
-    section.facts = facts.into_iter().filter_map(|(key, value)| Some((l10n.tr(key), value?))).collect();
+    contact::add_facts(&mut section, l10n, view.notation, customer);
+    section.facts.extend(facts.into_iter().filter_map(|(key, value)| Some((l10n.tr(key), value?))));
     if let Some(into) = customer.forward {
         section.links.push((numbered(l10n, "customer-open", into), customer_path(into)));
     }
@@ -266,9 +279,10 @@ pub(super) async fn change(
     let notation = Notation::of(&page.site.directory());
     let closed_until = program::books::closed_until(&page.log.reader).await.map_err(HttpError::internal)?;
     let is_late = changes::is_paid_by(&form, notation.date_order, closed_until);
+    let directory = page.site.directory();
     let changed = ask(&page, ids, move |root, now| {
         let customer = root.customer(number).ok_or_else(|| no_such_customer(&l10n))?;
-        if let Some(stale) = changes::stale(&l10n, notation, customer, &form) {
+        if let Some(stale) = changes::stale(&l10n, &directory, customer, &form) {
             return Ok(FormOutcome::Stale(stale));
         }
         let before = log::customer(root, number, now);

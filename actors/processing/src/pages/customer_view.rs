@@ -15,6 +15,8 @@ pub(super) struct CustomerView {
     pub(super) customer: Customer,
     pub(super) wallets: Vec<WalletNow>,
     pub(super) merges: Vec<(u64, Merge)>,
+    /// These have the same mail address.
+    pub(super) twins: Vec<Customer>,
     pub(super) names: StoreNames,
     pub(super) notation: Notation,
 }

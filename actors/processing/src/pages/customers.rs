@@ -3,9 +3,11 @@
 use std::collections::BTreeMap;
 
 use actix_web::web::Query;
+use domain::customer::Contact;
 use domain::loyalty::phone;
 use domain::money::Money;
 use domain::tender::Wallet;
+use messages::v1::business::Directory;
 use serde::Deserialize;
 use serde_json::Value;
 use web::address::escaped;
@@ -22,8 +24,8 @@ use web::texts::Localizer;
 use super::customer::customer_title;
 use super::refused::LocalizedReason;
 use super::{
-    AccountsState, ListQuery, PATH, SCANNED_AT_ONCE, ask, customer_path, field, file_response, filled, flash_for,
-    list_localizer, list_section, log, query_root, render, rule_refusal,
+    AccountsState, ListQuery, PATH, SCANNED_AT_ONCE, ask, contact, customer_path, field, file_response, filled,
+    flash_for, list_localizer, list_section, log, query_root, render, rule_refusal,
 };
 use crate::desk::changes::{ChangeError, NewCustomer, open};
 use crate::desk::notation::Notation;
@@ -121,6 +123,7 @@ async fn draw<R>(page: &Page<R, AccountsState>, query: &ListQuery, flash: Flash)
         return file;
     }
 
+    let table = table.without(&["wallets", "address", "note", "wants_offers"]);
     let overview = query_root(page, |root, _| Overview::of(root)).await?;
     let figures = overview.figures(l10n);
 
@@ -140,7 +143,7 @@ async fn draw<R>(page: &Page<R, AccountsState>, query: &ListQuery, flash: Flash)
     customers.filter = Some(Form::get(PATH, vec![search], l10n.tr("search")));
     customers = customers.files(&format!("{PATH}?q={}", escaped(&query.q)));
     if page.may(ChangeAccounts) {
-        customers.forms.push(new_customer(l10n));
+        customers.forms.push(new_customer(l10n, &page.site.directory()));
     }
     let kinds = list_section(
         l10n,
@@ -166,20 +169,22 @@ async fn draw<R>(page: &Page<R, AccountsState>, query: &ListQuery, flash: Flash)
     render(page, &l10n.tr("customers-title"), layout)
 }
 
-fn new_customer(l10n: &Localizer) -> Form {
+fn new_customer(l10n: &Localizer, directory: &Directory) -> Form {
     let field = |name, label, kind| field(l10n, name, label, kind);
+    let mut fields = vec![field("name", "field-name", FieldKind::Text)];
+    fields.extend(contact::main_fields(l10n, &Contact::default()));
+    fields.push(field("card", "field-card", FieldKind::Text).optional());
+    fields.push(field("birthday", "field-birthday", FieldKind::Text).optional().folded(l10n.tr("customer-more")));
+    fields.extend(contact::further_fields(l10n, directory, &Contact::default()));
+    fields.extend([
+        field("brought_by", "field-brought-by", FieldKind::Text).optional(),
+        field("points", "field-points", FieldKind::Flag).with("true"),
+        field("asset", "field-programme", FieldKind::Whole).with("1").optional(),
+        field("prepaid", "field-prepaid", FieldKind::Flag),
+    ]);
     Form::post(l10n.tr("customer-new"), PATH, vec![button("add", l10n.tr("customer-add"))])
         .main_action(l10n.tr("customer-new"))
-        .fields(vec![
-            field("name", "field-name", FieldKind::Text),
-            field("card", "field-card", FieldKind::Text).optional(),
-            field("phone", "field-phone", FieldKind::Text).optional(),
-            field("birthday", "field-birthday", FieldKind::Text).optional(),
-            field("brought_by", "field-brought-by", FieldKind::Text).optional().folded(l10n.tr("customer-more")),
-            field("points", "field-points", FieldKind::Flag).with("true"),
-            field("asset", "field-programme", FieldKind::Whole).with("1").optional(),
-            field("prepaid", "field-prepaid", FieldKind::Flag),
-        ])
+        .fields(fields)
 }
 
 #[derive(Deserialize)]
@@ -194,9 +199,10 @@ pub(super) struct NewCustomerForm {
     prepaid: String,
 }
 
-fn parse_customer(sent: &NewCustomerForm, notation: Notation) -> Result<NewCustomer, Vec<ChangeError>> {
+fn parse_customer(sent: &Lenient<NewCustomerForm>, notation: Notation) -> Result<NewCustomer, Vec<ChangeError>> {
     let mut errors = Vec::new();
-    errors.extend(filled(&sent.phone).filter(|number| !phone::is_dialable(number)).map(|_| ChangeError::Phone));
+    let contact = contact::read(&sent.pairs);
+    errors.extend(contact.phones.iter().find(|number| !phone::is_dialable(number)).map(|_| ChangeError::Phone));
     let born = filled(&sent.birthday).map(|text| birthday(text, notation.date_order)).transpose();
     errors.extend(born.is_err().then_some(ChangeError::Birthday));
 
@@ -216,7 +222,8 @@ fn parse_customer(sent: &NewCustomerForm, notation: Notation) -> Result<NewCusto
     }
     Ok(NewCustomer {
         name: sent.name.clone(),
-        numbers: filled(&sent.card).into_iter().chain(filled(&sent.phone)).map(str::to_owned).collect(),
+        cards: filled(&sent.card).into_iter().map(str::to_owned).collect(),
+        contact,
         birthday: born.unwrap_or_default(),
         brought_by: filled(&sent.brought_by).map(str::to_owned),
         wallets,
@@ -226,7 +233,7 @@ fn parse_customer(sent: &NewCustomerForm, notation: Notation) -> Result<NewCusto
 /// This form has a card and a phone where others have one number.
 fn new_customer_refusal(l10n: &Localizer, sent: &NewCustomerForm, error: &ChangeError) -> HttpError {
     let is_phone = match error {
-        ChangeError::People(PeopleError::NumberTaken(number, _)) => phone::same(number, &sent.phone),
+        ChangeError::People(PeopleError::NumberTaken(number, _)) => sent.phone.contains(number.as_str()),
         ChangeError::People(PeopleError::BadNumber) => filled(&sent.card).is_none(),
         ChangeError::People(PeopleError::UnknownNumber(_)) => {
             return HttpError::about_field("brought_by", &error.message(l10n));
@@ -239,7 +246,7 @@ fn new_customer_refusal(l10n: &Localizer, sent: &NewCustomerForm, error: &Change
 /// The refusal names each number that somebody else has, and not only the first.
 fn open_unless_taken(root: &mut Root, new: NewCustomer, now: InputTime) -> Result<u64, Vec<ChangeError>> {
     let taken = |number: &String| Some(PeopleError::NumberTaken(number.clone(), root.owner_of(number).ok()?).into());
-    let errors = Vec::from_iter(new.numbers.iter().filter_map(taken));
+    let errors = Vec::from_iter(new.cards.iter().chain(&new.contact.phones).filter_map(taken));
     if errors.is_empty() { open(root, new, now).map_err(|error| vec![error]) } else { Err(errors) }
 }
 

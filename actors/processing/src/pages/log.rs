@@ -17,13 +17,26 @@ use crate::recovery::{AREA, DeskChange};
 /// What an administrator can change about a customer.
 pub(super) fn customer(root: &Root, owner: u64, now: InputTime) -> Value {
     let Some(customer) = root.customer(owner) else { return Value::Null };
-    let cards = customer.cards.iter().map(|card| {
+    let cards = customer.cards_and_phones().into_iter().map(|card| {
         format!("{} {} {}", masked(&card.number), card_word(card.state), card.day_max.map(decimal).unwrap_or_default())
     });
     let mut record = json!({
         "name": customer.name, "blocked": customer.blocked, "birthday": customer.birthday, "referred_by": customer.referred_by,
         "cards": Vec::from_iter(cards),
     });
+    if let Some(contact) = &customer.contact {
+        let texts = [
+            ("email", &contact.email),
+            ("company", &contact.company),
+            ("address", &contact.address),
+            ("note", &contact.note),
+            ("price_list", &contact.price_list),
+        ];
+        for (name, text) in texts.into_iter().filter(|(_, text)| !text.is_empty()) {
+            record[name] = text.as_str().into();
+        }
+        record["wants_offers"] = contact.wants_offers.into();
+    }
     if let Some(number) = &customer.tax_certificate {
         record["tax_certificate"] = number.as_str().into();
     }

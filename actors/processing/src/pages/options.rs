@@ -2,6 +2,7 @@
 
 use actix_web::HttpResponse;
 use actix_web::web::Query;
+use domain::customer::is_id;
 use domain::loyalty::phone;
 use web::forms::lenient::Lenient;
 use web::forms::picker::{OPTIONS_MAX, PickerOption, PickerQuery};
@@ -29,12 +30,17 @@ pub(super) async fn list(page: Page<ChangeAccounts, AccountsState>, query: Query
         let label = customer_title(&page.l10n, &customer);
         let numbers = Vec::from_iter(customer.cards.iter().filter_map(|card| phone::digits(&card.number)));
         if !is_search {
-            let option =
-                |number| PickerOption { label: format!("{label} · {number}"), value: number, note: String::new() };
+            let option = |number: String| {
+                let label = if is_id(&number) { label.clone() } else { format!("{label} · {number}") };
+                PickerOption { label, value: number, note: String::new() }
+            };
             options.extend(numbers.into_iter().map(option));
         } else if !numbers.is_empty() {
+            let shown = customer.cards_and_phones().into_iter().map(|card| card.number);
+            let email = customer.contact.map(|contact| contact.email).filter(|email| !email.is_empty());
             // A till without a line knows only the number that was shown, so a pick brings all of them.
-            options.push(PickerOption { value: numbers.join(", "), label, note: numbers.join(", ") });
+            let note = Vec::from_iter(shown.chain(email)).join(", ");
+            options.push(PickerOption { value: numbers.join(", "), label, note });
         }
     }
     Ok(HttpResponse::Ok().json(options))

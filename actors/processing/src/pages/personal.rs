@@ -84,7 +84,8 @@ async fn copy_of(page: &PersonalDataPage, owner: u64) -> HttpResult {
     let mut copies = Vec::new();
     for record in records(page, owner).await? {
         let mut cards = Vec::new();
-        for card in &record.cards {
+        // Its phones count as cards, because older tills have put them on receipts.
+        for card in &record.for_older_store().cards {
             let purchases =
                 personal_data::purchases(&page.log.reader, &card.number).await.map_err(HttpError::internal)?;
             cards.push(json!({
@@ -97,7 +98,7 @@ async fn copy_of(page: &PersonalDataPage, owner: u64) -> HttpResult {
         let changes = personal_data::changes(&page.log.reader, record.owner).await.map_err(HttpError::internal)?;
         let wallets = wallets(page, record.owner).await?;
         copies.push(json!({
-            "customer": record.owner, "name": record.name, "birthday": record.birthday.map(birthday_text),
+            "customer": record.owner, "name": record.name, "contact": record.contact, "birthday": record.birthday.map(birthday_text),
             "tax_certificate": record.tax_certificate, "tier": record.tier, "referred_by": record.referred_by,
             "state": tables::state_text(&english(), &record), "cards": cards, "wallets": wallets, "changes": changes,
         }));

@@ -26,6 +26,9 @@ pub(super) trait LocalizedReason {
     }
 }
 
+/// Forms name these fields as a contact's check does.
+const CONTACT_FIELDS: [&str; 5] = ["phone", "email", "company", "address", "note"];
+
 fn at_most(l10n: &Localizer, key: &str, most: impl ToString) -> String {
     l10n.tr_with(key, [("most", most.to_string().into())])
 }
@@ -123,6 +126,9 @@ impl LocalizedReason for ChangeError {
             ChangeError::Birthday => "birthday",
             ChangeError::PaidOn => "paid_on",
             ChangeError::Phone => "phone",
+            ChangeError::Contact(invalid) => {
+                CONTACT_FIELDS.into_iter().find(|name| *name == invalid.field).unwrap_or("")
+            }
             ChangeError::Asset => "asset",
             ChangeError::Amount(_) => "amount",
             ChangeError::People(PeopleError::BadCertificate) => "tax_certificate",
@@ -141,6 +147,7 @@ impl LocalizedReason for ChangeError {
             ChangeError::Amount(error) => error.message(l10n),
             ChangeError::Name => at_most(l10n, "refused-name", NAME_BYTES_MAX),
             ChangeError::Birthday => l10n.tr("refused-birthday"),
+            ChangeError::Contact(invalid) => web::forms::as_sentence(&web::forms::explain(l10n, invalid)),
             ChangeError::Phone => web::forms::as_sentence(&l10n.tr("bad-phone")),
             ChangeError::Currency(other) => l10n.tr_with(
                 "refused-currency",

@@ -45,6 +45,8 @@ pub struct Block {
     pub postings: Vec<u8>,
     pub posting_count: u32,
     pub rows: Vec<StateRow>,
+    /// These rows are written together with the block, but are no part of it or of its hash. It is read without them.
+    pub erasable_rows: Vec<StateRow>,
     pub previous: [u8; 32],
     pub hash: [u8; 32],
 }
@@ -66,6 +68,7 @@ impl Block {
             postings,
             posting_count,
             rows,
+            erasable_rows: Vec::new(),
             previous: head.hash,
             hash: [0; 32],
         };
@@ -130,7 +133,11 @@ impl Block {
         let postings = bytes.take(postings_length)?.to_vec();
         let rows = bytes.rows()?;
         let hash = bytes.hash()?;
-        Ok((Block { number, elapsed_ms, day, postings, posting_count, rows, previous, hash }, bytes.rest))
+        let erasable_rows = Vec::new();
+        Ok((
+            Block { number, elapsed_ms, day, postings, posting_count, rows, erasable_rows, previous, hash },
+            bytes.rest,
+        ))
     }
 }
 

@@ -110,16 +110,21 @@ impl DatabaseStore {
             postings: Set(block.postings),
         };
         let insert = account_block::Entity::insert(changes);
-        if block.rows.is_empty() && pages.is_empty() && self.fence.is_none() {
+        if block.rows.is_empty() && block.erasable_rows.is_empty() && pages.is_empty() && self.fence.is_none() {
             insert.execute(&self.database.writer).await.map_err(failed)?;
             return Ok(());
         }
 
         let transaction = self.begin().await?;
         insert.execute(&transaction).await.map_err(failed)?;
-        write_rows(&transaction, block.rows).await.map_err(failed)?;
+        let erases = block.erasable_rows.iter().any(|row| row.value.is_none());
+        write_rows(&transaction, block.rows.into_iter().chain(block.erasable_rows).collect()).await.map_err(failed)?;
         write_pages(&transaction, as_of, pages).await.map_err(failed)?;
-        transaction.commit().await.map_err(failed)
+        transaction.commit().await.map_err(failed)?;
+        if erases {
+            self.database.wipe_log().await;
+        }
+        Ok(())
     }
 
     /// How many blocks from `from` on are small enough to be read at once; at least one.
@@ -251,6 +256,7 @@ fn saved_block(model: account_block::Model) -> Result<Block, StoreError> {
         posting_count: count.map_err(|_| StoreError::damaged(format!("the count of block {number}")))?,
         rows: decode_rows(&model.changes)
             .map_err(|_| StoreError::damaged(format!("the rows that block {number} wrote")))?,
+        erasable_rows: Vec::new(),
         previous: hash(number, model.previous)?,
         hash: hash(number, model.hash)?,
     })

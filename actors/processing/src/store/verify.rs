@@ -273,6 +273,7 @@ async fn verify_rows(store: &dyn BookStore, verifier: &mut Verifier) -> Result<(
     let to = [0xFF; KEY_BYTES_MAX];
     let number = verifier.head().number;
     let mut spaces = store.spaces().await.map_err(|error| unreadable(error, number))?;
+    spaces.retain(|space| *space != crate::machine::book::space::CONTACT);
     spaces.sort_unstable();
     for space in spaces {
         let mut from = Vec::new();

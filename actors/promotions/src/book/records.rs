@@ -10,6 +10,7 @@ use domain::validation_error;
 use link::datasets::{self, ROW_BYTES_MAX};
 use messages::codec::to_body;
 use messages::v1::promotions::{PRICES, PROMOTIONS};
+use program::directory::read_business;
 use runtime::clock::TrustedTime;
 use sea_orm::DatabaseTransaction;
 use serde::Serialize;
@@ -179,6 +180,11 @@ impl BookRecord for PriceDocument {
         now: NaiveDateTime,
         trusted: TrustedTime,
     ) -> Result<(), BookError> {
+        let is_known =
+            self.list.is_empty() || read_business(transaction).await?.price_list_in_use(&self.list).is_some();
+        if !is_known {
+            return Err(validation_error!("list", "bad-price-list").into());
+        }
         let item_count = self.rows.iter().map(|row| &row.item).collect::<BTreeSet<_>>().len();
         let version = datasets::version(transaction, PRICES).await? + item_count as u64;
         let mut prices_by_item =
@@ -188,7 +194,7 @@ impl BookRecord for PriceDocument {
         }
 
         for row in &self.rows {
-            prices_by_item.entry(row.item.0.clone()).or_default().entries.push(PriceEntry {
+            prices_by_item.entry(row.item.0.clone()).or_default().entries_mut(&self.list).push(PriceEntry {
                 document: self.id,
                 version,
                 kind: self.kind,
@@ -217,8 +223,9 @@ impl BookRecord for PriceDocument {
             catalogue::prices(transaction, self.rows.iter().map(|row| row.item.0.as_str())).await?;
         for prices in prices_by_item.values_mut() {
             prices.forget_old(trusted.local().naive_local());
-            prices.entries.retain(|entry| entry.document != self.id || ending == RecordEnding::Scheduled);
-            for entry in prices.entries.iter_mut().filter(|entry| entry.document == self.id) {
+            let entries = prices.entries_mut(&self.list);
+            entries.retain(|entry| entry.document != self.id || ending == RecordEnding::Scheduled);
+            for entry in entries.iter_mut().filter(|entry| entry.document == self.id) {
                 entry.until = self.until;
             }
         }

@@ -8,7 +8,8 @@ use domain::money::Money;
 use domain::prices::{PriceDocument, PriceKind, PriceRow, ROWS_MAX};
 use domain::validation::{ValidationError, check_count};
 use domain::validation_error;
-use domain::word::word_of;
+use domain::word::{from_word, word_of};
+use messages::v1::business::Directory;
 use messages::v1::catalogue::ITEMS;
 use serde::Deserialize;
 use serde_json::json;
@@ -35,14 +36,23 @@ use crate::wording::label;
 
 /// A price can be rounded to one of these endings, in minor units.
 const ENDINGS: [i64; 7] = [0, 90, 99, 900, 990, 999, 9_900];
+/// Among the kinds of price, it stands before the id of a price list.
+const LIST_PREFIX: &str = "list:";
 const CONFIRM_PACKS: &str = "confirm_packs";
 
 fn kind_text(l10n: &Localizer, kind: PriceKind) -> String {
     l10n.tr(&format!("prices-{}", word_of(&kind)))
 }
 
-fn empty_form(l10n: &Localizer, title: String, id: u32) -> Form {
-    let kinds = PriceKind::VARIANTS.iter().map(|kind| choice(word_of(kind), kind_text(l10n, *kind))).collect();
+fn list_text(l10n: &Localizer, name: &str) -> String {
+    l10n.tr_with("prices-of-list", [("name", name.into())])
+}
+
+fn empty_form(l10n: &Localizer, directory: &Directory, title: String, id: u32) -> Form {
+    let mut kinds =
+        Vec::from_iter(PriceKind::VARIANTS.iter().map(|kind| choice(word_of(kind), kind_text(l10n, *kind))));
+    let lists = directory.price_lists.iter().filter(|(_, list)| !list.is_archived);
+    kinds.extend(lists.map(|(id, list)| choice(format!("{LIST_PREFIX}{id}"), list_text(l10n, &list.name))));
     let mut endings = vec![choice("", l10n.tr("none"))];
     for amount in ENDINGS.map(Money::from_minor) {
         endings.push(choice(amount.to_string(), format!("…{}", l10n.money(amount).trim_start_matches('0'))));
@@ -66,7 +76,7 @@ fn empty_form(l10n: &Localizer, title: String, id: u32) -> Form {
     Form::post(title, format!("{PRICES}/{id}"), vec![button("save", l10n.tr("save-draft"))]).fields(fields)
 }
 
-fn edit_form(l10n: &Localizer, document: &PriceDocument) -> Form {
+fn edit_form(l10n: &Localizer, directory: &Directory, document: &PriceDocument) -> Form {
     let row = |row: &PriceRow| match &row.pack {
         Some(pack) => format!("{}; {}; {}", pack.barcode, row.price, pack.pieces),
         None => format!("{}; {}", row.item, row.price),
@@ -75,9 +85,14 @@ fn edit_form(l10n: &Localizer, document: &PriceDocument) -> Form {
     let (picked, pasted): (Vec<_>, Vec<_>) = document.rows.iter().partition(fits_table);
     let picked = Vec::from_iter(picked.iter().map(|row| json!({ "goods": row.item, "price": row.price })));
     let rows = Vec::from_iter(pasted.into_iter().map(row)).join("\n");
-    let mut values = json!({ "name": document.name, "price_kind": document.kind, "rows": rows, "picked": picked });
+    let kind = if document.list.is_empty() {
+        word_of(&document.kind).to_owned()
+    } else {
+        format!("{LIST_PREFIX}{}", document.list)
+    };
+    let mut values = json!({ "name": document.name, "price_kind": kind, "rows": rows, "picked": picked });
     record::period_values(&mut values, document);
-    empty_form(l10n, l10n.tr("edit"), document.id).editing(&values)
+    empty_form(l10n, directory, l10n.tr("edit"), document.id).editing(&values)
 }
 
 /// Points a mistake at a cell of the table. `row_index` counts from 0, and is `None` for a pasted line.
@@ -136,8 +151,9 @@ async fn read(
 
     let RecordPeriod { from, until } = form.period()?;
     let stores = goods::stores(book, &form.stores).await?;
-    let kind = serde_json::from_value(form.price_kind.as_str().into()).unwrap_or_default();
-    Ok(PriceDocument { id, name: form.name.clone(), kind, from, until, stores, rows })
+    let list = form.price_kind.strip_prefix(LIST_PREFIX).unwrap_or_default().to_owned();
+    let kind = if list.is_empty() { from_word(&form.price_kind).unwrap_or_default() } else { PriceKind::Member };
+    Ok(PriceDocument { id, name: form.name.clone(), kind, list, from, until, stores, rows })
 }
 
 pub(super) async fn render_list(
@@ -152,7 +168,9 @@ pub(super) async fn render_list(
     if page.may(ChangeCatalogue) {
         layout.cards = import::preview(page).await?;
         layout.sections.push(import::upload_section(l10n));
-        section.forms.push(empty_form(l10n, l10n.tr("new-prices"), 0).main_action(l10n.tr("new-prices")));
+        section
+            .forms
+            .push(empty_form(l10n, &page.directory(), l10n.tr("new-prices"), 0).main_action(l10n.tr("new-prices")));
     }
     layout.sections.insert(0, section);
     page.render_sheet(&l10n.tr("tab-prices"), PRICES, &layout)
@@ -190,9 +208,11 @@ async fn render_one(page: &Page<impl Sized, PromotionBook>, id: u32, format: &st
         return export::respond_off_thread("prices", format.to_owned(), table).await;
     }
 
-    let mut about = Section::new(kind_text(l10n, document.kind));
+    let directory = page.directory();
+    let list = directory.price_lists.get(&document.list);
+    let mut about = Section::new(list.map_or_else(|| kind_text(l10n, document.kind), |it| list_text(l10n, &it.name)));
     about.facts = record::facts(page, &document, state, &document.stores);
-    about.forms = record::forms(page, PRICES, &document, state, edit_form(l10n, &document));
+    about.forms = record::forms(page, PRICES, &document, state, edit_form(l10n, &directory, &document));
     if state == PublishState::Draft && page.may(ChangeCatalogue) {
         about.forms.extend(import::undo_form(page, id).await?);
     }
@@ -216,7 +236,7 @@ pub(super) async fn submit(
         RecordButton::Save => {
             if id > 0 {
                 let stored = page.get::<PriceDocument>(id).await.map_err(|error| refusal(l10n, error))?.record;
-                if let Some(stale) = edit_form(l10n, &stored).stale(l10n, &form.pairs) {
+                if let Some(stale) = edit_form(l10n, &page.directory(), &stored).stale(l10n, &form.pairs) {
                     return render_one(&page, id, "", stale).await;
                 }
             }

@@ -158,6 +158,7 @@ fn sale_context(
     let customer = query.has_customer().then(|| BasketCustomer {
         groups: typed::list(&query.try_groups, &[',']).map(str::to_owned).collect(),
         birthday: query.try_birthday.then(|| (at.month(), at.day())),
+        ..BasketCustomer::default()
     });
 
     let mut codes: Vec<String> = typed::list(&query.try_code, &[',']).map(str::to_owned).collect();

@@ -38,6 +38,7 @@ nothing = None.
 sale-of = The sale
 returned-by = Returned by { $number }
 shift-receipts = Receipts of this shift
+open-customer = The customer
 column-number = Receipt
 column-at = Time
 column-time = Time

@@ -38,6 +38,7 @@ nothing = Нет.
 sale-of = Чек продажи
 returned-by = Возврат { $number }
 shift-receipts = Чеки этой смены
+open-customer = Покупатель
 column-number = Чек
 column-at = Время
 column-time = Время

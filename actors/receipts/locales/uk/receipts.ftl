@@ -38,6 +38,7 @@ nothing = Немає.
 sale-of = Чек продажу
 returned-by = Повернення { $number }
 shift-receipts = Чеки цієї зміни
+open-customer = Покупець
 column-number = Чек
 column-at = Час
 column-time = Час

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use db::QueryExt;
 use domain::ids::TillAddress;
-use messages::v1::business::PaymentWay;
 use messages::v1::business::{Business, Directory, Safeguards, StoreRecord, TillRecord};
+use messages::v1::business::{PAYMENT_WAYS, PRICE_LISTS};
 use sea_orm::DbErr;
 use tokio::sync::watch;
 
@@ -35,11 +35,12 @@ impl CatalogueInner {
         let keys = [
             Business::KEY.into(),
             Safeguards::KEY.into(),
-            PaymentWay::KEY.into(),
+            PAYMENT_WAYS.into(),
+            PRICE_LISTS.into(),
             StoreRecord::key(&till.store).into(),
             TillRecord::key(till).into(),
         ];
-        let select = db::sql("SELECT key, body FROM business_record WHERE key IN ($1, $2, $3, $4, $5)", keys);
+        let select = db::sql("SELECT key, body FROM business_record WHERE key IN ($1, $2, $3, $4, $5, $6)", keys);
         let mut directory = Directory::default();
         for CatalogueRecord { key, body } in select.fetch_rows(&self.database.reader).await? {
             if let Err(error) = directory.put(&key, &body) {

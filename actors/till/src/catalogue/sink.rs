@@ -13,19 +13,21 @@ use db::QueryExt;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use link::datasets::digest::{BucketSums, Buckets, RepairSummary, repair};
-use link::datasets::{DatasetRow, DatasetSink, Versioned, newest_of_each_key};
+use link::datasets::{DatasetRow, DatasetSink, Versioned, erases_somebody, newest_of_each_key};
 use messages::v1::business::BUSINESS;
-use messages::v1::catalogue::{BARCODE_RULES, ITEM_PICTURES, ITEMS, OPERATORS};
+use messages::v1::catalogue::{BARCODE_RULES, CUSTOMERS, ITEM_PICTURES, ITEMS, OPERATORS};
 use messages::v1::promotions::{PRICES, PROMOTIONS};
 use messages::v1::settings::TILL_SETTINGS;
 use migrations::till::dataset_cursor;
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{DatabaseTransaction, DbErr, EntityTrait, Set, Value};
 
-use super::{CatalogueInner, LAYOUT, dataset_repair, items, rows};
+use super::{CatalogueInner, LAYOUT, customers, dataset_repair, items, rows};
 
 /// Rows per statement. Only these sizes are used, so that few statements are prepared and cached.
 const BATCH_ROWS: [usize; 3] = [256, 16, 1];
+
+const CUSTOMER_TABLE: &str = "customer";
 
 /// The writing end of a [`super::Catalogue`].
 #[derive(Clone, Debug)]
@@ -49,6 +51,7 @@ impl DatasetSink for CatalogueSink {
             let reached = rows::cursor(&transaction, dataset).await?;
             let newer = changes.into_iter().filter(|change| change.version > reached).collect();
             let changes = newest_of_each_key(newer);
+            let erases = erases_somebody(dataset, &changes);
             match table_of(dataset)? {
                 None => items::save(&transaction, changes).await?,
                 Some(table) => save_bodies(&transaction, table, changes).await?,
@@ -65,6 +68,9 @@ impl DatasetSink for CatalogueSink {
                 .to_owned();
             dataset_cursor::Entity::insert(cursor).on_conflict(move_cursor).execute(&transaction).await?;
             transaction.commit().await?;
+            if erases {
+                self.shared.database.wipe_log().await;
+            }
             self.changed(dataset, reached).await
         }
         .boxed()
@@ -156,6 +162,7 @@ fn table_of(dataset: &str) -> Result<Option<BodyTable>, DbErr> {
         PROMOTIONS => Ok(Some(BodyTable { table: "promotion", key: "key" })),
         PRICES => Ok(Some(BodyTable { table: "item_price", key: "key" })),
         ITEM_PICTURES => Ok(Some(BodyTable { table: "item_picture", key: "key" })),
+        CUSTOMERS => Ok(Some(BodyTable { table: CUSTOMER_TABLE, key: "key" })),
         other => Err(DbErr::Custom(format!("a till keeps no dataset \"{other}\""))),
     }
 }
@@ -169,6 +176,9 @@ async fn save_bodies(
     BodyTable { table, key }: BodyTable,
     changes: Vec<DatasetRow>,
 ) -> Result<(), DbErr> {
+    if table == CUSTOMER_TABLE {
+        customers::index(transaction, &changes).await?;
+    }
     let mut upserts = Vec::with_capacity(changes.len());
     for change in changes {
         if change.deleted {

@@ -170,7 +170,9 @@ impl Devices {
     }
 
     fn receipt_job(&self, till_state: &TillState, receipt: &Receipt, copy: Option<u32>) -> PrinterJob {
-        let paper = PrintContext { copy, ..self.paper(till_state) };
+        let made_at = TillAddress { store: receipt.store.clone(), till: receipt.till };
+        let till_name = till_state.catalogue.directory().till_name(&made_at).map(str::to_owned);
+        let paper = PrintContext { copy, till_name, ..self.paper(till_state) };
         let document = receipt_text::receipt(&till_state.section(), receipt, &paper);
         PrinterJob { document, opens_drawer: false, subject: PrintSubject::Receipt(receipt.sequence) }
     }

@@ -1,5 +1,6 @@
 //! Hands over the goods of an order. They are sold like any others, but at the agreed prices.
 
+use domain::customer::CustomerRecord;
 use domain::customer_order::{AwaitedLine, CustomerOrderStatus};
 use domain::ids::ItemCode;
 use domain::quantity::Quantity;
@@ -22,6 +23,7 @@ impl Till {
         let open_order = self.till_state.receipt().and_then(OpenReceipt::collected_order);
         if open_order.is_none_or(|order| !order.number.eq_ignore_ascii_case(number.trim())) {
             begin_collection(&mut self.till_state, number).await?;
+            Box::pin(self.add_customer_of_order()).await?;
         }
 
         let mut notes = Vec::new();
@@ -38,6 +40,16 @@ impl Till {
         }
         let last = self.till_state.receipt().and_then(|receipt| receipt.lines().last()).map(|line| line.number);
         Ok(TillReply { notes, ..self.dialogue.added(&self.till_state, last) })
+    }
+
+    /// The goods are the customer's purchase, and earn their points.
+    async fn add_customer_of_order(&mut self) -> Result<(), TillError> {
+        self.accounts.read_record(&self.till_state).await;
+        let has_nobody = self.till_state.receipt().is_some_and(|sale| sale.customer().is_none());
+        match self.accounts.record(&self.till_state).filter(|_| has_nobody).map(|record| record.id.clone()) {
+            Some(id) => self.accounts.customer(&mut self.till_state, &id).await.map(drop),
+            None => Ok(()),
+        }
     }
 
     /// Goods of the catalogue get the taxes and the checks of today.
@@ -106,13 +118,13 @@ pub(crate) fn price_as_ordered(till_state: &TillState, line: &mut NewLine) -> Re
     Ok(())
 }
 
-pub(crate) fn order_view(till_state: &TillState) -> Option<Box<OrderAtTill>> {
+pub(crate) fn order_view(till_state: &TillState, record: Option<&CustomerRecord>) -> Option<Box<OrderAtTill>> {
     let receipt = till_state.receipt()?;
     let order = &receipt.order()?.order;
     let used = receipt.collected_order().map(|_| till_state.credit() + receipt.deposit_moved());
     Some(Box::new(OrderAtTill {
         number: order.number.clone(),
-        customer: order.terms.customer.name.clone(),
+        customer: record.map_or(&order.terms.customer.name, |record| &record.name).clone(),
         deposit_used: used.unwrap_or_default(),
     }))
 }

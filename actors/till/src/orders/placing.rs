@@ -2,7 +2,8 @@
 //! neither as sold nor as cancelled.
 
 use domain::claims::{ClaimKind, ClaimState};
-use domain::customer_order::{CustomerOrder, CustomerOrderTerms, ORDERED_LINES_MAX, OrderedLine};
+use domain::customer::CustomerRecord;
+use domain::customer_order::{CustomerOrder, CustomerOrderTerms, ORDERED_LINES_MAX, OrderCustomer, OrderedLine};
 use domain::receipt::order::{OrderStep, OrderTask};
 use domain::receipt::{Line, LineSource, OpenReceipt, ReceiptInput, ReceiptKind};
 use domain::sale_error::SaleError;
@@ -12,10 +13,11 @@ use messages::v1::orders::NewOrderAtTill;
 use messages::v1::till::{Printout, TillError, TillReply};
 
 use super::shown;
+use crate::customers;
 use crate::sale::draft::ReceiptDraft;
 use crate::storage::store::{ReceiptEnd, ReceiptOutcome, TillChanges};
 use crate::till::Till;
-use crate::till_state::{TillState, refused};
+use crate::till_state::{TillState, read_error, refused};
 
 impl Till {
     pub(super) async fn place_order(&mut self, new: NewOrderAtTill) -> Result<TillReply, TillError> {
@@ -25,11 +27,14 @@ impl Till {
         }
         let Some(sale) = till_state.receipt() else { return Err(refused(SaleError::EmptyReceipt)) };
         let deposit = new.deposit;
-        let order = order_of(till_state, sale, new)?;
+        let mut order = order_of(till_state, sale, new, self.accounts.record(till_state))?;
         if !deposit.is_zero() {
             order.check_deposit(deposit, till_state.now().date_naive()).map_err(refused)?;
         }
 
+        if order.terms.customer.id.is_empty() {
+            order.terms.customer.id = Box::pin(find_or_add(till_state, &order.terms.customer)).await?;
+        }
         let changes = placement(till_state, sale, &order)?;
         till_state.commit(changes).await?;
         self.accounts.release_held(&self.till_state);
@@ -49,7 +54,28 @@ impl Till {
     }
 }
 
-fn order_of(till_state: &TillState, sale: &OpenReceipt, new: NewOrderAtTill) -> Result<CustomerOrder, TillError> {
+/// Returns the id of the customer who has the phone or the mail address, or of a new one.
+async fn find_or_add(till_state: &TillState, typed: &OrderCustomer) -> Result<String, TillError> {
+    let contact = typed.to_contact();
+    if let Some(known) = customers::known_by(till_state, &contact).await.map_err(read_error)?.pop() {
+        return Ok(known.id);
+    }
+    let added = customers::add(till_state, &typed.name, contact).await?;
+    // The order then has its name as soon as it arrives.
+    customers::send_now(till_state).await;
+    Ok(added.id)
+}
+
+/// The order is for the customer `on_sale`, unless another name was typed.
+fn order_of(
+    till_state: &TillState,
+    sale: &OpenReceipt,
+    mut new: NewOrderAtTill,
+    on_sale: Option<&CustomerRecord>,
+) -> Result<CustomerOrder, TillError> {
+    if let Some(record) = on_sale.filter(|record| new.customer.name.is_empty() || new.customer.name == record.name) {
+        new.customer.fill_from(record);
+    }
     let opening = sale.opening();
     let settings = &till_state.settings;
     let terms = CustomerOrderTerms {
@@ -115,7 +141,7 @@ fn ordered_lines(sale: &OpenReceipt) -> Result<Vec<OrderedLine>, SaleError> {
 
 fn placement(till_state: &TillState, sale: &OpenReceipt, order: &CustomerOrder) -> Result<TillChanges, TillError> {
     let at = order.placed_at;
-    let name = order.terms.customer.name.clone();
+    let name = order.number.clone();
     let task = OrderTask::new(OrderStep::Placement, order.clone());
     let mut draft = ReceiptDraft { receipt: sale.clone(), records: Vec::new() };
     draft.decide(&ReceiptInput::ForOrder(Box::new(task))).map_err(refused)?;

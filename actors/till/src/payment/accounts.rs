@@ -18,6 +18,7 @@ use messages::v1::settings::Loyalty;
 use runtime::actor::Scope;
 use runtime::reference::ActorRef;
 
+use crate::customers::CustomerSender;
 use crate::till::Till;
 use crate::till_state::TillState;
 
@@ -60,6 +61,9 @@ pub(crate) struct LookAtAccounts;
 pub(crate) struct TillAccounts {
     /// The last answer about a customer. It holds for one receipt, which changes the balances.
     customer: Option<CustomerAnswered>,
+    /// It is the customer of the open receipt as the catalogue has them.
+    record: Option<identify::RecordLookup>,
+    new_customers: CustomerSender,
     /// `None` in training, where nothing is sent.
     scope: Option<Scope<Till>>,
     /// This look-up has not been answered yet.
@@ -82,7 +86,19 @@ impl TillAccounts {
         Some((self.scope.clone()?, till_state.upstream.clone()?))
     }
 
+    /// Has [`TillAccounts::send_pending`] run after the command in progress.
+    pub(crate) fn send_soon(&self) {
+        if let Some(scope) = &self.scope {
+            scope.me::<LookAtAccounts>().tell_lossy(LookAtAccounts);
+        }
+    }
+
     pub(crate) async fn send_pending(&mut self, till_state: &TillState) {
+        if let Some(scope) = &self.scope
+            && let Err(error) = self.new_customers.send(till_state, scope).await
+        {
+            tracing::warn!(%error, "the new customers cannot be read");
+        }
         self.identify_again(till_state);
         self.release_held(till_state);
         self.report_operations(till_state).await;

@@ -8,7 +8,7 @@ use domain::tender::Wallet;
 use messages::v1::accounts::Identification;
 use messages::v1::till::{TillError, TillPrompt, TillReply};
 
-use crate::payment::accounts::{TillAccounts, customer_digits, declined};
+use crate::payment::accounts::{TillAccounts, declined};
 use crate::sale::draft::ReceiptDraft;
 use crate::sale::goods::money_line;
 use crate::storage::store::TillChanges;
@@ -52,7 +52,7 @@ impl Till {
     pub(crate) async fn pay_debt(&mut self, number: &str, amount: Option<Money>) -> Result<TillReply, TillError> {
         let Till { till_state, accounts, dialogue, .. } = self;
         till_state.require_no_receipt()?;
-        let number = customer_digits(number).map_err(refused)?;
+        let number = crate::customers::number_on_receipt(till_state, number).await?;
         let Debt { name, owed } = read_debt(till_state, accounts, &number).await?;
 
         let Some(amount) = amount.or(dialogue.answers.price) else {

@@ -81,7 +81,9 @@ impl Till {
             let tier = sale.known_customer().map(|known| &known.tier).filter(|tier| !tier.is_empty());
             let inherited = sale.known_customer().into_iter().flat_map(|known| &known.groups);
             let groups = tier.into_iter().chain(rules.groups.of_customer(number)).chain(inherited).cloned().collect();
-            BasketCustomer { groups, birthday: sale.known_customer().and_then(|known| known.birthday) }
+            let birthday = sale.known_customer().and_then(|known| known.birthday);
+            let price_list = sale.known_customer().map(|known| known.price_list.clone()).unwrap_or_default();
+            BasketCustomer { groups, birthday, price_list }
         });
         let mut occasion = SaleContext {
             at: self.till_state.store_time(sale.opening().at).naive_local(),

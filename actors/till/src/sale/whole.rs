@@ -11,7 +11,7 @@ use messages::v1::receipt::FoundReceipt;
 use messages::v1::till::{TillError, TillReply, WholeLine, WholeReceipt};
 
 use crate::counter::{document, fiscal};
-use crate::payment::accounts::{check_cashier_limits_of, customer_digits, points_settlement, refund_to_accounts};
+use crate::payment::accounts::{check_cashier_limits_of, points_settlement, refund_to_accounts};
 use crate::payment::paying::require_cash_in_drawer;
 use crate::payment::saga::{FiscalAttempt, closed_reply};
 use crate::returns::finding::sale;
@@ -67,7 +67,10 @@ impl Till {
             tenders = refunds(till_state, found, tenders).await?;
         }
 
-        let customer = customer.map(|number| customer_digits(&number)).transpose().map_err(refused)?;
+        let customer = match customer {
+            Some(typed) => Some(crate::customers::number_on_receipt(till_state, &typed).await?),
+            None => None,
+        };
         let contents = ReceiptContents { sale: returned_sale, lines, customer };
         let reply = self.close_whole(kind, operator, contents, tenders).await?;
         self.devices.hand_over(&self.till_state, &reply).await;

@@ -39,10 +39,9 @@ pub(crate) async fn office_at_noon() -> Office {
 pub(crate) async fn add_customer(office: &Office, name: &str, number: &str) -> u64 {
     let new = NewCustomer {
         name: name.to_owned(),
-        numbers: vec![number.to_owned()],
-        birthday: None,
-        brought_by: None,
+        cards: vec![number.to_owned()],
         wallets: wallets(),
+        ..NewCustomer::default()
     };
     let opened = office.node.accounts().ask(Vec::new(), move |root, now| open(root, new, now));
     opened.await.unwrap().unwrap()

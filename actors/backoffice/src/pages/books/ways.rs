@@ -3,7 +3,7 @@
 use db::database::Database;
 use db::{QueryExt, SelectExt};
 use domain::validation::ValidationError;
-use messages::v1::business::PaymentWay;
+use messages::v1::business::PAYMENT_WAYS;
 use migrations::trade::till_state;
 use program::records::{ListPlace, Record, RecordList, RecordUse, RecordsPage};
 use schemars::JsonSchema;
@@ -17,7 +17,7 @@ use web::texts::{Localizer, Texts};
 use crate::pages::TEXTS;
 use crate::rights::KeepBooks;
 
-/// Tills read it as a [`PaymentWay`].
+/// Tills read it as a [`messages::v1::business::NamedRecord`].
 #[derive(Clone, Serialize, Deserialize, JsonSchema)]
 pub struct WayToPay {
     /// Cashiers and receipts show it.
@@ -33,7 +33,7 @@ struct WayUse {
 impl Record for WayToPay {
     type Right = KeepBooks;
 
-    const LIST: RecordList = RecordList::new(PaymentWay::KEY).sent_to_tills();
+    const LIST: RecordList = RecordList::new(PAYMENT_WAYS).sent_to_tills();
     const PLACE: ListPlace = ListPlace {
         href: "/money/ways",
         api_list: "/api/v1/payment-ways",

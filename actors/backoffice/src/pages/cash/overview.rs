@@ -220,7 +220,8 @@ impl CashView<'_> {
             let counted = self.page.amount(closing.counted);
             let amounts = l10n.tr_with("cash-expected", [("expected", expected.into()), ("counted", counted.into())]);
             let left = closing.handover.float_left;
-            let sums = [("left", self.page.amount(left).into()), ("bag", self.page.amount(closing.to_safe()).into())];
+            let sums =
+                [("left", self.page.amount(left).into()), ("bag", self.page.amount(closing.expected - left).into())];
             let advice = if left.is_positive() { l10n.tr_with("cash-count-bag", sums) } else { String::new() };
             return dotted(&[&self.drawer_name(drawer), &self.time(closing.at_ms), &amounts, &advice]);
         }

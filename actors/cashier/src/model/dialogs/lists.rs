@@ -148,7 +148,7 @@ pub(super) fn receipts(dialog: &ReceiptsDialog, texts: &ScreenTexts) -> Dialog {
             texts.day_and_time(receipt.at.naive_local()),
             receipt.till,
             receipt.sequence,
-            receipt.item_names()
+            Vec::from_iter(dialog.customer_of(receipt).into_iter().chain([receipt.item_names()])).join(": ")
         ),
         right: texts.money(signed_total(receipt)),
         chosen: index == dialog.at,

@@ -65,6 +65,8 @@ impl Screen {
             | TillCommand::RepeatLast
             | TillCommand::VoidLine { .. } => self.show_last_line(),
             TillCommand::Customer { .. } => self.overlay.finish_form(Notice::Plain("done-customer")),
+            TillCommand::FindCustomers { .. } => self.overlay.show_found_customers(reply),
+            TillCommand::AddCustomer { .. } => self.overlay.show_added_customer(reply),
             TillCommand::RemoveCustomer => self.overlay.finish_form(Notice::Plain("done-no-customer")),
             TillCommand::RemoveDiscount { .. } => self.overlay.finish_form(Notice::Plain("done-no-discount")),
             TillCommand::Exempt { reason: Some(_) } => self.overlay.finish_form(Notice::Plain("done-exempt")),

@@ -47,13 +47,13 @@ impl TouchKeyboard {
 
     /// Returns the keyboard that suits a field, unless the person has chosen another.
     pub(super) fn for_field(source: &PageSource<'_>, kind: DialogFieldKind, label: &str) -> TouchKeyboard {
-        use DialogFieldKind::{Amount, Code, Date, Operator, Percent, Pin, Quantity, Reason};
+        use DialogFieldKind::{Amount, Code, Date, Flag, Operator, Percent, Pin, Quantity, Reason};
         let usual = match kind {
             Amount | Percent | Quantity | Date => return TouchKeyboard::for_number(source),
             _ if matches!(label, "field-mail" | "field-contact") => KeyboardLayer::Latin { is_capital: false },
             _ if matches!(label, "field-phone" | "field-gift" | "field-tax-number") => KeyboardLayer::Digits,
             Operator | Pin | Code => KeyboardLayer::Digits,
-            Reason => letters_of(source.texts.language()),
+            Reason | Flag => letters_of(source.texts.language()),
         };
         let mut keyboard = TouchKeyboard::for_text(source, source.screen.touch.keyboard.unwrap_or(usual));
         // An item's code may follow a quantity, and only a receipt's number has a slash.

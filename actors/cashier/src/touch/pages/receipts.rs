@@ -2,7 +2,6 @@
 
 use askama::Template;
 use domain::receipt::ReceiptKind;
-use domain::text::masked;
 use messages::v1::receipt::{Receipt, ReceiptTender};
 use tui::tap::{KeyboardLayer, ScreenTap};
 
@@ -73,7 +72,7 @@ pub(super) fn work(source: &PageSource<'_>, dialog: &ReceiptsDialog) -> String {
                 .then(|| if day == source.now.date_naive() { texts.tr("receipts-today") } else { texts.date(day) }),
             tap: tap_json(&ScreenTap::Row(place)),
             time: texts.time(receipt.at.time()),
-            title: title(texts, receipt),
+            title: Vec::from_iter([title(texts, receipt)].into_iter().chain(dialog.customer_of(receipt))).join(" · "),
             goods: receipt.item_names(),
             paid: Vec::from_iter(receipt.tenders.iter().map(|paid| tender_name(texts, paid))).join(", "),
             total: source.price(signed_total(receipt)),
@@ -123,7 +122,7 @@ pub(super) fn side(source: &PageSource<'_>, dialog: &ReceiptsDialog, message: Op
         totals.extend(receipt.change.is_positive().then(|| row(texts.tr("tap-change-due"), receipt.change)));
     }
     let note = chosen.map(|receipt| {
-        let customer = receipt.customer.as_deref().map(masked);
+        let customer = dialog.customer_of(receipt);
         Vec::from_iter([texts.date_and_time(receipt.at)].into_iter().chain(customer)).join(" · ")
     });
     html(&ReceiptsSide {

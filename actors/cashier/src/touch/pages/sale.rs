@@ -181,6 +181,13 @@ impl CustomerHead {
             head.name.clone_from(&order.customer);
             head.note.clone_from(&order.number);
         }
+        if let Some(account) = account.filter(|account| !matches!(account.known, Some(Identification::Declined(_))))
+            && let Some(record) = &account.record
+        {
+            head.name.clone_from(&record.name);
+            head.initials = super::initials(&record.name);
+            head.note.clone_from(&record.contact.note);
+        }
         if let Some(account) = account
             && let Some(Identification::Customer(customer)) = &account.known
         {
@@ -188,9 +195,11 @@ impl CustomerHead {
             let left = points.map(|points| texts.money(points.balance - account.burned));
             let key = if customer.online { "tap-points" } else { "tap-points-stale" };
             let points = left.map(|left| texts.tr_with(key, [("points", left.into())]));
-            head.note = Vec::from_iter(points.into_iter().chain(money_balances(customer, texts))).join(" · ");
-            head.initials = super::initials(&customer.name);
+            let note = account.record.iter().map(|record| record.contact.note.clone()).filter(|note| !note.is_empty());
+            head.note =
+                Vec::from_iter(points.into_iter().chain(money_balances(customer, texts)).chain(note)).join(" · ");
             if !customer.name.is_empty() {
+                head.initials = super::initials(&customer.name);
                 head.name.clone_from(&customer.name);
             }
         }

@@ -11,7 +11,9 @@ use super::button::tap_json;
 use super::keyboard::TouchKeyboard;
 use super::sale::{QuantityStepper, TileGrid};
 use super::{PageSource, TouchButton, TouchMessage, capitalised, icon, outcome, sheet_buttons};
-use crate::screen::{CashierMenu, DialogFieldKind, FormDialog, ReturnDialog, ScreenPage, ScreenStage, SearchDialog};
+use crate::screen::{
+    CashierMenu, DialogFieldKind, FormDialog, FormKind, ReturnDialog, ScreenPage, ScreenStage, SearchDialog,
+};
 
 /// A question has no more rows than this; anything longer is a sheet.
 const QUESTION_ROWS_MAX: usize = 6;
@@ -71,6 +73,8 @@ pub(super) enum SheetRow {
     Tiles(Box<TileGrid>),
     /// It is markup that the till has drawn itself.
     Picture(String),
+    /// It is a part of the sheet that has a template of its own.
+    Panel(String),
 }
 
 impl TouchSheet {
@@ -136,6 +140,10 @@ pub(super) fn of_cashier(source: &PageSource<'_>, model: &ViewModel) -> Option<T
         (ScreenStage::Terminal { lost: false }, _) => return Some(outcome::at_terminal(source)),
         (ScreenStage::Menu, ScreenPage::Menu { menu, .. }) => self::menu(source, dialog, *menu),
         (ScreenStage::Search, ScreenPage::Search(search)) => self::search(source, dialog, search),
+        (ScreenStage::Customers, ScreenPage::Customers(found)) => super::customers::search(source, dialog, found),
+        (ScreenStage::Form, ScreenPage::Form(form)) if form.kind == FormKind::NewCustomer => {
+            TouchSheet { has_two_columns: true, ..TouchSheet::of_dialog(dialog) }
+        }
         (ScreenStage::Back, ScreenPage::Back(chosen)) if chosen.refund.is_none() => take_back(source, dialog, chosen),
         (ScreenStage::Back | ScreenStage::Ask, _) => {
             // Buttons stand for the keys that these dialogs list.

@@ -25,6 +25,7 @@ pub(super) fn of_stage(source: &PageSource<'_>, stage: ScreenStage) -> Vec<Touch
         _ if screen.help.is_some() => vec![close()],
         (ScreenStage::Stopped, _) => Vec::new(),
         (ScreenStage::Form, _) => vec![back(), next()],
+        (ScreenStage::Customers, _) => vec![back()],
 
         (ScreenStage::Asking, _) => match screen.prompt.asking.as_ref().map(|asking| &asking.ask) {
             Some(TillPrompt::Age { .. } | TillPrompt::Clock { .. }) => {

@@ -8,8 +8,10 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::AwaitedLine;
+use crate::customer::{Contact, CustomerRecord, check_optional, is_phone};
 use crate::ids::{ItemCode, OperatorNumber, ReceiptId, StoreId};
 use crate::limits::{AMOUNT_MAX, QUANTITY_MAX};
+use crate::mail;
 use crate::money::{Money, Price};
 use crate::quantity::{Quantity, Unit};
 use crate::receipt::{
@@ -47,11 +49,14 @@ impl CustomerOrderKind {
         [CustomerOrderKind::Order, CustomerOrderKind::Layaway, CustomerOrderKind::Quote];
 }
 
-/// Only the name is needed.
+/// Only the name is needed. It stays as it was agreed, whatever changes in the customer's record.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 #[schemars(extend("required" = ["name"]))]
 pub struct OrderCustomer {
+    /// It is the customer's id or card. Without it, the phone or the mail finds the customer, or a new one is added.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub id: String,
     pub name: String,
     pub phone: String,
     pub email: String,
@@ -61,17 +66,50 @@ pub struct OrderCustomer {
 }
 
 impl OrderCustomer {
+    /// Returns what a journal or a document may have of it (CU-1).
+    pub fn without_contact(&self) -> OrderCustomer {
+        if self.id.is_empty() {
+            self.clone()
+        } else {
+            OrderCustomer { id: self.id.clone(), ..OrderCustomer::default() }
+        }
+    }
+
+    /// Takes from the customer's record what it lacks.
+    pub fn fill_from(&mut self, record: &CustomerRecord) {
+        let phone = record.phones().next().cloned().unwrap_or_default();
+        let known = [
+            (&mut self.id, &record.id, CONTACT_CHARS_MAX),
+            (&mut self.name, &record.name, NAME_CHARS_MAX),
+            (&mut self.phone, &phone, CONTACT_CHARS_MAX),
+            (&mut self.email, &record.contact.email, CONTACT_CHARS_MAX),
+            (&mut self.address, &record.contact.address, ADDRESS_CHARS_MAX),
+        ];
+        for (own, text, chars_max) in known.into_iter().filter(|(own, ..)| own.is_empty()) {
+            String::from_iter(text.chars().take(chars_max)).trim_end().clone_into(own);
+        }
+    }
+
+    /// Returns what a new customer would get of it. The order keeps a phone or a mail address that is none.
+    pub fn to_contact(&self) -> Contact {
+        Contact {
+            phones: Vec::from_iter(is_phone(&self.phone).then(|| self.phone.clone())),
+            email: if mail::is_address(&self.email) { self.email.clone() } else { String::new() },
+            address: self.address.clone(),
+            ..Contact::default()
+        }
+    }
+
     pub fn check(&self) -> Result<(), ValidationError> {
-        check_text("name", &self.name, NAME_CHARS_MAX)?;
+        check_optional("id", &self.id, CONTACT_CHARS_MAX)?;
+        if self.id.is_empty() || !self.name.is_empty() {
+            check_text("name", &self.name, NAME_CHARS_MAX)?;
+        }
         check_optional("phone", &self.phone, CONTACT_CHARS_MAX)?;
         check_optional("email", &self.email, CONTACT_CHARS_MAX)?;
         check_optional("address", &self.address, ADDRESS_CHARS_MAX)?;
         check_optional("tax_number", &self.tax_number, TAX_NUMBER_CHARS_MAX)
     }
-}
-
-fn check_optional(field: &str, text: &str, chars_max: usize) -> Result<(), ValidationError> {
-    if text.is_empty() { Ok(()) } else { check_text(field, text, chars_max) }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

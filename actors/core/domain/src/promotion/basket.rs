@@ -49,6 +49,8 @@ pub struct BasketCustomer {
     pub groups: Vec<String>,
     /// Month and day.
     pub birthday: Option<(u32, u32)>,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub price_list: String,
 }
 
 /// A line that is not voided.
@@ -78,6 +80,9 @@ pub struct LineFacts {
     pub member_price: Option<Price>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub staff_price: Option<Price>,
+    /// They are by the ids of price lists.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub list_prices: BTreeMap<String, Price>,
     /// From a GS1 code.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub expires: Option<NaiveDate>,
@@ -195,8 +200,11 @@ impl Basket {
     }
 
     pub(super) fn card_price(&self, article: &BasketLine) -> Option<Price> {
-        let is_staff = self.occasion.customer.as_ref()?.groups.iter().any(|group| group == STAFF);
-        [article.facts.member_price, article.facts.staff_price.filter(|_| is_staff)].into_iter().flatten().min()
+        let customer = self.occasion.customer.as_ref()?;
+        let facts = &article.facts;
+        let staff_price = facts.staff_price.filter(|_| customer.groups.iter().any(|group| group == STAFF));
+        let list_price = facts.list_prices.get(&customer.price_list).copied();
+        [facts.member_price, staff_price, list_price].into_iter().flatten().min()
     }
 
     /// The same basket with less of some lines, by their numbers.

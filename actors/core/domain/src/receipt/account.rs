@@ -157,6 +157,8 @@ pub struct KnownCustomer {
     /// The card has taken these customer groups over from the cards that it replaces.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub groups: Vec<String>,
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub price_list: String,
 }
 
 /// What one programme recently gave to a customer, as far as the store knew.

@@ -129,7 +129,9 @@ impl OpenReceipt {
         if self.order.is_some() || self.moves_only_money() {
             return Err(SaleError::OrderOpen);
         }
-        Ok(vec![ReceiptEvent::ForOrder(Box::new(task.clone()))])
+        let mut task = task.clone();
+        task.order.terms.customer = task.order.terms.customer.without_contact();
+        Ok(vec![ReceiptEvent::ForOrder(Box::new(task))])
     }
 
     pub(super) fn check_may_join(&self, new: &[NewLine]) -> Result<(), SaleError> {

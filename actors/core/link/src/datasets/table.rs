@@ -18,7 +18,7 @@ use sea_orm::{
 use tokio::time::Instant;
 
 use super::digest::{BucketSums, Buckets, RepairSummary, repair};
-use super::{DatasetRow, DatasetSink, DatasetSource, Versioned, newest_of_each_key, write_rows};
+use super::{DatasetRow, DatasetSink, DatasetSource, Versioned, erases_somebody, newest_of_each_key, write_rows};
 use crate::chain::{number, signed};
 
 /// Rows per read when the whole dataset is scanned.
@@ -205,10 +205,14 @@ impl DatasetSink for TableDatasets {
     ) -> BoxFuture<'a, Result<(), DbErr>> {
         async move {
             let has_lost_versions = changes.is_empty();
+            let erases = erases_somebody(dataset, &changes);
             let transaction = self.database.begin().await?;
             write_rows(&transaction, dataset, newest_of_each_key(changes)).await?;
             move_head(&transaction, dataset, upto).await?;
             transaction.commit().await?;
+            if erases {
+                self.database.wipe_log().await;
+            }
             // The node above was restored, and the nodes below may still have the rows of those versions.
             if has_lost_versions {
                 self.request_comparison();

@@ -1,6 +1,7 @@
 //! The requests that two features share, and those that the link answers itself.
 
 use chrono::{DateTime, FixedOffset};
+use domain::customer::CustomerRecord;
 use messages::v1::accounts::{
     Authorisation, Authorise, Identification, IdentifyCustomer, OperationsTaken, ReleaseHold, TillOperations,
 };
@@ -186,4 +187,14 @@ impl LinkRequest for SalvagedReceiptsRpc {
     const ID: u32 = 51;
     type Params = AskSalvaged;
     type Response = Vec<Receipt>;
+}
+
+/// A till tells the head office of the customers whom it has added, until it gets them back in its catalogue. It is
+/// no document, because those cannot be erased. The answer has the ids that have been erased already.
+pub enum AddCustomersRpc {}
+
+impl LinkRequest for AddCustomersRpc {
+    const ID: u32 = 53;
+    type Params = Vec<CustomerRecord>;
+    type Response = Vec<String>;
 }

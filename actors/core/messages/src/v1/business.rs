@@ -241,16 +241,17 @@ pub struct DeviceRecord {
     pub options: BTreeMap<String, String>,
 }
 
-/// The row [`PaymentWay::KEY`] has all of them, by their ids.
+/// This row has the ways to pay that the owner has named, by their ids.
+pub const PAYMENT_WAYS: &str = "payment_ways";
+/// This row has the price lists for customers, by their ids.
+pub const PRICE_LISTS: &str = "price_lists";
+
+/// It is a way to pay or a price list.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PaymentWay {
+pub struct NamedRecord {
     pub name: String,
     #[serde(default, rename = "archived")]
     pub is_archived: bool,
-}
-
-impl PaymentWay {
-    pub const KEY: &str = "payment_ways";
 }
 
 /// The records of the dataset in memory. A server holds all of them, a till only those about itself.
@@ -263,7 +264,8 @@ pub struct Directory {
     pub stores: BTreeMap<StoreId, StoreRecord>,
     pub tills: BTreeMap<TillAddress, TillRecord>,
     /// They are by their ids, which sort by age.
-    pub payment_ways: BTreeMap<String, PaymentWay>,
+    pub payment_ways: BTreeMap<String, NamedRecord>,
+    pub price_lists: BTreeMap<String, NamedRecord>,
 }
 
 impl Directory {
@@ -272,7 +274,8 @@ impl Directory {
         match key.split('/').next().unwrap_or_default() {
             Business::KEY => self.business = Some(from_body(body)?),
             Safeguards::KEY => self.safeguards = Some(from_body(body)?),
-            PaymentWay::KEY => self.payment_ways = from_body(body)?,
+            PAYMENT_WAYS => self.payment_ways = from_body(body)?,
+            PRICE_LISTS => self.price_lists = from_body(body)?,
             "store" => {
                 let store: StoreRecord = from_body(body)?;
                 self.stores.insert(store.code.clone(), store);
@@ -289,6 +292,11 @@ impl Directory {
     /// Returns the id itself if no such way to pay is known.
     pub fn way_name<'a>(&'a self, id: &'a str) -> &'a str {
         self.payment_ways.get(id).map_or(id, |way| &way.name)
+    }
+
+    /// Returns the name of a price list, unless it is archived or gone. Only such a list gives prices.
+    pub fn price_list_in_use(&self, id: &str) -> Option<&str> {
+        self.price_lists.get(id).filter(|list| !list.is_archived).map(|list| list.name.as_str())
     }
 
     /// Returns the name of the store, or the code itself if the store has no record.

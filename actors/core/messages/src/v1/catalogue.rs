@@ -19,10 +19,14 @@ pub const BARCODE_RULES: &str = "barcode_rules";
 pub const OPERATORS: &str = "operators";
 /// The key is the code of an item, and the body is a small JPEG file.
 pub const ITEM_PICTURES: &str = "item_pictures";
-/// Those of a store and a till, in the order in which they ask for them: the business, people, rules, goods. The
-/// pictures come last, so that no price waits for them.
-pub const DATASETS: [&str; 8] =
-    [BUSINESS, OPERATORS, TILL_SETTINGS, BARCODE_RULES, PROMOTIONS, PRICES, ITEMS, ITEM_PICTURES];
+/// The key is the number of a customer's account, and the body is a [`domain::customer::CustomerRecord`].
+pub const CUSTOMERS: &str = "customers";
+/// The key is a customer's card or id, and the body is their key in [`CUSTOMERS`]. Only servers have it.
+pub const CUSTOMER_NUMBERS: &str = "customer_numbers";
+/// Those of a store and a till, in the order in which they ask for them: the business, people, rules, goods. Customers
+/// and pictures come last, so that no price waits for them.
+pub const DATASETS: [&str; 9] =
+    [BUSINESS, OPERATORS, TILL_SETTINGS, BARCODE_RULES, PROMOTIONS, PRICES, ITEMS, CUSTOMERS, ITEM_PICTURES];
 /// The menu of a chain of restaurants, and what differs in its stores. Tills get the finished menu from their server.
 pub const MENUS: &str = "menus";
 /// The receipts that somebody has moved to another business day. Only servers have it.
@@ -31,7 +35,7 @@ pub const DAY_CORRECTIONS: &str = "day_corrections";
 /// servers have it.
 pub const FORMER_OPERATORS: &str = "former_operators";
 /// The head office gives these to store servers: [`DATASETS`], and those that go no further.
-pub const SERVER_DATASETS: [&str; 11] = [
+pub const SERVER_DATASETS: [&str; 13] = [
     BUSINESS,
     OPERATORS,
     TILL_SETTINGS,
@@ -42,6 +46,8 @@ pub const SERVER_DATASETS: [&str; 11] = [
     MENUS,
     DAY_CORRECTIONS,
     FORMER_OPERATORS,
+    CUSTOMERS,
+    CUSTOMER_NUMBERS,
     ITEM_PICTURES,
 ];
 

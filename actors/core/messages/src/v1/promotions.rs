@@ -111,6 +111,7 @@ impl Receipt {
         let customer = || BasketCustomer {
             groups: points.iter().map(|points| points.tier.clone()).filter(|tier| !tier.is_empty()).collect(),
             birthday: points.and_then(|points| points.birthday),
+            ..BasketCustomer::default()
         };
         let first_tender = self.tenders.first().map(|paid| paid.tender);
         let only_tender = first_tender.filter(|first| self.tenders.iter().all(|paid| paid.tender == *first));

@@ -8,6 +8,7 @@ mod tickets;
 use std::time::Duration;
 
 use actix::Message;
+use domain::customer::{Contact, CustomerRecord};
 use domain::customer_order::{CustomerOrderSummary, CustomerOrderView};
 use domain::drawer::DrawerCause;
 use domain::ids::{ItemCode, OperatorNumber, ReceiptId};
@@ -51,6 +52,15 @@ pub enum TillCommand {
     SignOn {
         operator: OperatorNumber,
         pin: String,
+    },
+    /// Lists the customers whose name, company, phone, mail or card begins like `text`, or whose phone ends so.
+    FindCustomers {
+        text: String,
+    },
+    /// Adds a customer, and puts them on the sale. If the phone or the mail is known, it lists that customer instead.
+    AddCustomer {
+        name: String,
+        contact: Box<Contact>,
     },
     /// Refuses a wrong PIN, so that nobody counts a float in vain. It signs nobody on.
     CheckPin {
@@ -418,6 +428,8 @@ pub struct TillReply {
     pub found: Option<Box<FoundReceipt>>,
     pub parked: Option<Vec<ParkedReceipt>>,
     pub receipts: Option<Vec<Receipt>>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub customers: Option<Vec<CustomerRecord>>,
     /// This is the customer's order that was placed, found or cancelled.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub order: Option<Box<CustomerOrderView>>,

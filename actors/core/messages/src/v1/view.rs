@@ -1,6 +1,8 @@
 //! What a till shows: plain data from which every screen of it is drawn.
 
 use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime};
+use domain::country::{Country, PhoneFormat};
+use domain::customer::CustomerRecord;
 use domain::ids::{OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use domain::reason::{Reason, ReasonKind};
@@ -189,6 +191,12 @@ pub enum FiscalWarning {
     NeedsService(String),
 }
 
+impl PlaceShown {
+    pub fn phone_format(&self) -> Option<&'static PhoneFormat> {
+        Country::with_code(self.country.as_deref()?)?.phone.as_ref()
+    }
+}
+
 impl TillView {
     /// Says why nothing can be printed now.
     pub fn printer_trouble(&self) -> Option<&Reason> {
@@ -251,6 +259,9 @@ pub struct ApprovalShown {
 pub struct CustomerAccount {
     /// `None` if the store has not answered yet or is unreachable; the receipt continues with only the number.
     pub known: Option<Identification>,
+    /// The till has it itself, so it is there also while the store does not answer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub record: Option<CustomerRecord>,
     /// The store is being asked.
     #[serde(default)]
     pub asking: bool,

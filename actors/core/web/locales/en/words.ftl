@@ -4,6 +4,7 @@ word-return = Return
 word-cancelled = Cancelled
 word-parked = Parked
 word-yes = Yes
+word-no = No
 
 ## Ways to pay, and a rate
 word-cash = Cash

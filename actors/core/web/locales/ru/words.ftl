@@ -4,6 +4,7 @@ word-return = Возврат
 word-cancelled = Отменён
 word-parked = Отложен
 word-yes = Да
+word-no = Нет
 
 ## Виды оплаты и ставка
 word-cash = Наличные

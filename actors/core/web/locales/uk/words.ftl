@@ -4,6 +4,7 @@ word-return = Повернення
 word-cancelled = Скасовано
 word-parked = Відкладено
 word-yes = Так
+word-no = Ні
 
 ## Види оплати й ставка
 word-cash = Готівка

@@ -28,6 +28,12 @@ pub(super) enum CustomerField {
     LastName,
     Card,
     Phone,
+    Email,
+    Company,
+    /// Several columns make one line, in their order.
+    Address,
+    Note,
+    WantsOffers,
     Birthday,
     Blocked,
     CreditLimit,
@@ -51,8 +57,9 @@ impl CustomerField {
         matches!(self, Self::GiftBalance | Self::ValidUntil | Self::GiftStatus | Self::GiftDisabled)
     }
 
-    pub(super) fn is_number(self) -> bool {
-        matches!(self, Self::Card | Self::Phone | Self::GiftCard)
+    /// A later file finds the customer again by it.
+    pub(super) fn identifies(self) -> bool {
+        matches!(self, Self::Card | Self::Phone | Self::Email | Self::GiftCard)
     }
 
     /// Any of several such columns may block a card.
@@ -188,9 +195,10 @@ fn ask_about_balance(rows: &[Row], sender: FileSender, report: &mut ImportReport
 /// In a list of customers, a status or a last day is about something else.
 fn ignore_gift_columns(report: &mut ImportReport) {
     report.questions.retain(|question| !is_about(question, CustomerField::is_of_gift_card));
+    let address = has(report, CustomerField::Address).then_some(CustomerField::Address.name());
     for column in report.columns.all.iter_mut().filter(|column| !column.is_chosen) {
         if CustomerField::of(column).is_some_and(CustomerField::is_of_gift_card) {
-            column.field = None;
+            column.field = address.filter(|_| key(&column.name) == "state");
             report.notes.retain(|note| note.kind != "rival-columns" || note.about != column.name);
         }
     }

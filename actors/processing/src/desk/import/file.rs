@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 
 use chrono::Datelike;
+use domain::customer::{Contact, ContactField, is_phone};
 use domain::limits::AMOUNT_MAX;
 use domain::loyalty::phone;
 use domain::money::Money;
@@ -55,6 +56,10 @@ pub(crate) struct CustomerFile {
 pub(crate) struct CustomerEntry {
     pub(super) row: u64,
     pub(super) numbers: Vec<String>,
+    /// Its phones are among `numbers`, and an empty text leaves the stored one. A partner's customer has none, because
+    /// the partner expects its own numbers on receipts.
+    pub(super) contact: Option<Contact>,
+    pub(super) wants_offers: Option<bool>,
     pub(super) is_gift_card: bool,
     pub(super) name: Option<String>,
     pub(super) birthday: Option<Option<(u32, u32)>>,
@@ -67,6 +72,10 @@ pub(crate) struct CustomerEntry {
 fn balance(amount: Money) -> Result<i64, ValidationError> {
     require!(check_amount("", amount, AMOUNT_MAX).is_ok(), "", "import-bad-balance", given = amount, max = AMOUNT_MAX);
     Ok(amount.minor())
+}
+
+fn is_blank(text: &str) -> bool {
+    matches!(text, "" | "-" | "–" | "—")
 }
 
 fn checked_name(name: &str) -> Result<String, ValidationError> {
@@ -82,7 +91,8 @@ impl CustomerEntry {
     ) -> Result<CustomerEntry, ValidationError> {
         row.check_width()?;
         require_currency(sheet, fields, notation, |column| row.cell(column))?;
-        let mut entry = CustomerEntry { row: row.number(), ..CustomerEntry::default() };
+        let mut entry =
+            CustomerEntry { row: row.number(), contact: Some(Contact::default()), ..CustomerEntry::default() };
         let has_full_name = fields.contains(&Some(CustomerField::Name));
         let has_gift_card = (0..fields.len())
             .any(|column| fields[column] == Some(CustomerField::GiftCard) && !row.cell(column).is_empty());
@@ -136,6 +146,16 @@ impl CustomerEntry {
         entry.checked()
     }
 
+    pub(super) fn email(&self) -> &str {
+        self.contact.as_ref().map_or("", |contact| &contact.email)
+    }
+
+    fn add_text(&mut self, field: ContactField, text: &str) {
+        let Some(known) = self.contact.as_mut().map(|contact| contact.text_mut(field)) else { return };
+        let joint = if known.is_empty() { "" } else { ", " };
+        *known += &format!("{joint}{}", Vec::from_iter(text.split_whitespace()).join(" "));
+    }
+
     pub(super) fn opening_balances(&self) -> impl Iterator<Item = (Wallet, i64)> {
         self.balances.iter().copied().filter(|(_, amount)| *amount > 0)
     }
@@ -146,7 +166,8 @@ impl CustomerEntry {
     }
 
     fn checked(self) -> Result<CustomerEntry, ValidationError> {
-        require!(!self.numbers.is_empty(), "", "import-no-number");
+        require!(!self.numbers.is_empty() || !self.email().is_empty(), "", "import-no-number");
+        self.contact.as_ref().map_or(Ok(()), Contact::check)?;
         let fits = self.balances.iter().all(|(wallet, _)| (*wallet == Wallet::Gift) == self.is_gift_card);
         let is_personal = self.numbers.len() > 1 || self.credit_limit.is_some_and(|limit| limit > 0);
         require!(fits && !(self.is_gift_card && is_personal), "", "import-gift-mixed");
@@ -170,6 +191,12 @@ impl CustomerEntry {
                     self.add_number(field, &cell::code(number)?)?;
                 }
             }
+            CustomerField::Email if is_blank(text) => {}
+            CustomerField::Email => self.add_text(ContactField::Email, text),
+            CustomerField::Company => self.add_text(ContactField::Company, text),
+            CustomerField::Address => self.add_text(ContactField::Address, text),
+            CustomerField::Note => self.add_text(ContactField::Note, text),
+            CustomerField::WantsOffers => self.wants_offers = Some(status::has_consented(text)?),
             CustomerField::Birthday => self.birthday = Some(Some(birthday(text, sheet.date_order())?)),
             CustomerField::Blocked => self.blocked = Some(cell::flag(text)? || self.blocked == Some(true)),
             // "Active" in another program's older export must not lift a block that was set here.
@@ -208,7 +235,7 @@ impl CustomerEntry {
     }
 
     fn add_number(&mut self, field: CustomerField, number: &str) -> Result<(), ValidationError> {
-        if matches!(number, "" | "-" | "–" | "—") || self.numbers.iter().any(|known| phone::same(known, number)) {
+        if is_blank(number) || self.numbers.iter().any(|known| phone::same(known, number)) {
             return Ok(());
         }
         // Our own lists show only the end of a gift card's number.
@@ -222,6 +249,9 @@ impl CustomerEntry {
         );
         require!(self.numbers.len() < CARDS_MAX, "", "refused-cards", most = CARDS_MAX);
         self.numbers.push(number.to_owned());
+        if let Some(contact) = self.contact.as_mut().filter(|_| field == CustomerField::Phone && is_phone(number)) {
+            contact.phones.push(number.to_owned());
+        }
         Ok(())
     }
 }
@@ -251,6 +281,8 @@ fn require_currency<'a>(
 struct CustomerEntries {
     all: Vec<CustomerEntry>,
     by_key: HashMap<String, Vec<usize>>,
+    /// It has the first row with each mail address, in lower case.
+    row_by_email: HashMap<String, u64>,
 }
 
 /// The same for all spellings of a number.
@@ -269,6 +301,12 @@ impl CustomerEntries {
             if let Some(index) = self.holder(number) {
                 return Err(validation_error!("", "import-number-twice", given = number, row = self.all[index].row));
             }
+        }
+        if !entry.email().is_empty() {
+            let first = *self.row_by_email.entry(entry.email().to_lowercase()).or_insert(entry.row);
+            // A household may share an address, if its members have numbers that tell them apart.
+            let is_told_apart = first == entry.row || !entry.numbers.is_empty();
+            require!(is_told_apart, "", "import-number-twice", given = entry.email(), row = first);
         }
         for number in &entry.numbers {
             self.by_key.entry(index_key(number)).or_default().push(self.all.len());
@@ -307,7 +345,7 @@ impl CustomerFile {
         let CustomerFileContext { programmes, notation, sender } = context;
         columns::settle(&table, sender, report);
         let fields = Vec::from_iter(report.columns.all.iter().map(CustomerField::of));
-        let has_numbers = fields.iter().flatten().any(|field| field.is_number());
+        let has_numbers = fields.iter().flatten().any(|field| field.identifies());
         if !has_numbers && report.has_open_questions() {
             return Ok(CustomerFile::default());
         }

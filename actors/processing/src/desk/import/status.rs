@@ -27,3 +27,12 @@ pub(super) fn is_usable(text: &str) -> Result<bool, ValidationError> {
     }
     cell::flag(text).map_err(|_| validation_error!("", "import-bad-status", given = excerpt(text)))
 }
+
+/// Reads whether a customer wants offers. Somebody who was never asked has not agreed.
+pub(super) fn has_consented(text: &str) -> Result<bool, ValidationError> {
+    match sheets::key(text).as_str() {
+        "subscribed" => Ok(true),
+        "unsubscribed" | "notsubscribed" | "unknown" | "pending" | "bounced" => Ok(false),
+        _ => sheets::cell::flag(text),
+    }
+}

@@ -119,7 +119,7 @@ impl StatedTotals {
 
     /// Notes the row if it is one of totals, and tells whether it is.
     pub(super) fn take(&mut self, row: &Row, fields: &[Option<CustomerField>], decimals: DecimalMark) -> bool {
-        let mut numbers = cells_of(row, fields, CustomerField::is_number).filter(|text| !text.is_empty());
+        let mut numbers = cells_of(row, fields, CustomerField::identifies).filter(|text| !text.is_empty());
         let has_label_as_number = numbers.next().is_some_and(is_label_of_total) && numbers.next().is_none();
         if !row.is_total() && !has_label_as_number {
             return false;

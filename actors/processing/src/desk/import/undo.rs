@@ -67,6 +67,7 @@ fn restore(before: &Customer, stored: &mut Customer) {
     stored.wallets = wallets.collect();
     stored.name.clone_from(&before.name);
     stored.cards.clone_from(&before.cards);
+    stored.contact.clone_from(&before.contact);
     stored.birthday = before.birthday;
     stored.blocked = before.blocked;
 }
@@ -116,7 +117,11 @@ impl UndoTally {
     fn keep(&mut self, customer: &Customer) {
         self.kept += 1;
         if self.kept_names.len() < LISTED_MAX {
-            let number = customer.cards.first().map(|card| shown_number(customer, &card.number)).unwrap_or_default();
+            let number = customer
+                .cards_and_phones()
+                .first()
+                .map(|card| shown_number(customer, &card.number))
+                .unwrap_or_default();
             self.kept_names.push(format!("{number} {}", customer.name).trim().to_owned());
         }
     }

@@ -2,7 +2,7 @@
 
 use super::terms::is_gift;
 use super::{PendingGrant, Root};
-use crate::machine::customer::{CardState, pending_of};
+use crate::machine::customer::pending_of;
 use crate::machine::log::RootNotice;
 use crate::machine::wire::{NUMBER_BYTES_MAX, WantTarget};
 use crate::machine::{InputTime, NodeId, ROOT, derived};
@@ -34,10 +34,10 @@ impl Root {
     }
 
     fn on_customer_lookup(&mut self, store: NodeId, number: &str, now: InputTime) {
+        self.serve_by_phone(number);
         let Some(customer) = self.owner_of_number(number).cloned() else { return };
         self.introduce(store, &customer);
-        let may_spend =
-            self.is_active(customer.owner) && customer.card(number).is_some_and(|card| card.state == CardState::Active);
+        let may_spend = self.is_active(customer.owner) && customer.is_active_number(number);
         for held in &customer.wallets {
             let account = customer.account(held.wallet, held.asset);
             // The daily pass may not have reached this wallet yet.

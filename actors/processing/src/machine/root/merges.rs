@@ -6,6 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use domain::customer::ContactField;
 use serde::{Deserialize, Serialize};
 
 use super::Root;
@@ -35,6 +36,15 @@ pub struct Merge {
     pub cards: Vec<Card>,
     pub moved: Vec<MovedBalance>,
     pub undone: bool,
+    /// The surviving customer has taken these from the other.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub filled: Vec<ContactField>,
+}
+
+impl Merge {
+    fn new(from: u64, into: u64, cards: Vec<Card>, day: Day) -> Merge {
+        Merge { from, into, day, cards, moved: Vec::new(), undone: false, filled: Vec::new() }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -95,6 +105,9 @@ impl Root {
         let mut target = self.people.get(into).cloned().ok_or(PeopleError::Unknown(into))?;
         let was_moved = |card: &Card| merge.cards.iter().any(|moved| moved.number == card.number);
         (source.cards, target.cards) = target.cards.into_iter().partition(was_moved);
+        if let (Some(own), Some(given)) = (&mut target.contact, &source.contact) {
+            own.give_back((**given).clone(), &merge.filled);
+        }
         source.forward = None;
         source.closed = false;
         merge.undone = true;
@@ -129,8 +142,16 @@ impl Root {
             }
         }
 
+        let mut filled = Vec::new();
+        if let Some(contact) = source.contact.clone() {
+            filled = target.contact.get_or_insert_default().fill_from(*contact);
+            if target.name.is_empty() {
+                target.name.clone_from(&source.name);
+            }
+        }
+
         self.hand_over(source, target);
-        let number = self.record_merge(from, into, cards, now.moment.day);
+        let number = self.record_merge(Merge { filled, ..Merge::new(from, into, cards, now.moment.day) });
         for account in self.wallets_of(from) {
             self.forward(account, now);
         }
@@ -158,9 +179,9 @@ impl Root {
         [own, pending].concat()
     }
 
-    fn record_merge(&mut self, from: u64, into: u64, cards: Vec<Card>, day: Day) -> u64 {
+    fn record_merge(&mut self, merge: Merge) -> u64 {
         let number = self.merges.len() as u64 + 1;
-        self.put_merge(number, Merge { from, into, day, cards, moved: Vec::new(), undone: false });
+        self.put_merge(number, merge);
         number
     }
 
@@ -351,8 +372,13 @@ impl Root {
     }
 
     /// Recover a customer record that the root sent to stores before it was restored.
-    pub(super) fn relearn_customer(&mut self, customer: Customer, store: NodeId, now: InputTime) {
+    pub(super) fn relearn_customer(&mut self, mut customer: Customer, store: NodeId, now: InputTime) {
         let before = self.people.get(customer.owner).cloned();
+        // No store's book has the contact.
+        if let Some(known) = before.as_ref().filter(|known| known.contact.is_some() && !customer.erased) {
+            customer.name.clone_from(&known.name);
+            customer.contact.clone_from(&known.contact);
+        }
         if before.as_ref().is_none_or(|known| known.version < customer.version) {
             // Customers numbered by stores have a range of their own.
             if customer.owner & PROVISIONAL == 0 {
@@ -377,7 +403,7 @@ impl Root {
             (Some((number, merge)), None) => self.put_merge(number, Merge { undone: true, ..merge }),
             (None, Some(into)) => {
                 let cards = before.map(|before| before.cards.clone()).unwrap_or_default();
-                self.record_merge(customer.owner, into, cards, now.moment.day);
+                self.record_merge(Merge::new(customer.owner, into, cards, now.moment.day));
             }
             _ => {}
         }

@@ -11,7 +11,6 @@ use crate::machine::NodeId;
 use crate::machine::award_history::{self, AwardHistory, LimitedRules, points_of};
 use crate::machine::book::space;
 use crate::machine::customer::{CARDS_MAX, Card, CardState, Customer, CustomerWallet, kind_of};
-use crate::machine::log::RootNotice;
 use crate::machine::wire::NUMBER_BYTES_MAX;
 use crate::rules::ledger::transfer::{Day, Transfer, TransferCode};
 use crate::rules::ledger::{AccountId, AccountKind};
@@ -65,6 +64,10 @@ impl Root {
         self.people.owner_of_number(number)
     }
 
+    pub(crate) fn with_email(&self, email: &str) -> impl Iterator<Item = &Customer> + use<'_> {
+        self.people.with_email(email)
+    }
+
     pub fn owner_of(&self, number: &str) -> Result<u64, PeopleError> {
         let known = self.owner_of_number(number).ok_or_else(|| PeopleError::UnknownNumber(number.to_owned()))?;
         Ok(known.owner)
@@ -111,6 +114,9 @@ impl Root {
     pub fn set_card(&mut self, number: &str, state: CardState) -> Result<(), PeopleError> {
         let owner = self.owner_of(number)?;
         self.update_customer(owner, |customer| {
+            if state != CardState::Active {
+                customer.make_card_of_phone(number);
+            }
             for card in customer.cards.iter_mut().filter(|card| phone::same(&card.number, number)) {
                 card.state = state;
             }
@@ -147,9 +153,8 @@ impl Root {
             return Err(PeopleError::TooManyCards);
         }
 
-        for (index, card) in customer.cards.iter().enumerate() {
-            let number = &card.number;
-            if customer.cards[..index].iter().any(|before| before.number == *number) {
+        for (index, number) in customer.numbers().enumerate() {
+            if customer.numbers().take(index).any(|before| before == number) {
                 return Err(PeopleError::NumberTwice(number.clone()));
             }
             if number.is_empty() || number.len() > NUMBER_BYTES_MAX || number.chars().any(char::is_control) {
@@ -175,12 +180,13 @@ impl Root {
         self.save_customer(&customer);
         let stores = self.informed_stores.get(&customer.owner).cloned().unwrap_or_default();
         for store in stores {
-            self.send_notice(store, &RootNotice::Customer(Box::new(customer.clone())));
+            self.send_customer(store, &customer);
         }
     }
 
     pub(super) fn save_customer(&mut self, customer: &Customer) {
-        self.book.put(space::CUSTOMER, &customer.owner.to_be_bytes(), customer);
+        self.book.put(space::CUSTOMER, &customer.owner.to_be_bytes(), &customer.without_contact());
+        self.save_contact(customer);
         for held in &customer.wallets {
             self.book.open(customer.account(held.wallet, held.asset), held.limit);
         }
@@ -200,11 +206,12 @@ impl Root {
         if self.informed_stores.get(&customer.owner).is_some_and(|stores| stores.contains(&store)) {
             return;
         }
-        if self.send_notice(store, &RootNotice::Customer(Box::new(customer.clone()))) {
+        if self.send_customer(store, customer) {
             self.mark_informed(customer.owner, store);
             if customer.home == 0 {
                 let mut customer = customer.clone();
                 customer.home = store;
+                self.note_in_trail(&customer);
                 self.save_customer(&customer);
             }
         }
@@ -221,7 +228,7 @@ impl Root {
         let known = self.informed_stores.iter().filter(|(_, stores)| stores.contains(&store)).map(|(owner, _)| *owner);
         for owner in known.collect::<Vec<_>>() {
             if let Some(customer) = self.people.get(owner).cloned() {
-                self.send_notice(store, &RootNotice::Customer(Box::new(customer)));
+                self.send_customer(store, &customer);
             }
         }
     }
@@ -318,6 +325,7 @@ impl Root {
     pub fn replace_card(&mut self, old: &str, new: &str) -> Result<(), PeopleError> {
         let owner = self.owner_of(old)?;
         self.update_customer(owner, |customer| {
+            customer.make_card_of_phone(old);
             let limits = customer.card(old).cloned();
             for card in customer.cards.iter_mut().filter(|card| phone::same(&card.number, old)) {
                 card.state = CardState::Replaced;

@@ -168,10 +168,13 @@ impl Root {
         rights.sum::<i128>() + turnover_of(wallet) + pending_of(wallet).map_or(0, turnover_of)
     }
 
-    /// Scan up to `scan_max` customers from `from` for names containing `text`. Also returns where to continue.
+    /// Scan up to `scan_max` customers from `from` for names, companies and mail addresses that have `text`. Also returns where to continue.
     pub fn named(&self, text: &str, from: u64, scan_max: usize, max: usize) -> (Vec<Customer>, Option<u64>) {
         let text = SearchText::new(text);
-        self.scan(from, scan_max, max, |customer| text.matches(&customer.name))
+        self.scan(from, scan_max, max, |customer| match &customer.contact {
+            Some(contact) => text.matches(&format!("{} {} {}", customer.name, contact.company, contact.email)),
+            None => text.matches(&customer.name),
+        })
     }
 
     fn scan(

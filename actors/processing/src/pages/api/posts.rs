@@ -31,7 +31,7 @@ use super::views::AmountText;
 use crate::desk::notation::Notation;
 use crate::desk::words::{decimal, operation_text};
 use crate::machine::InputTime;
-use crate::machine::customer::{CardState, Customer};
+use crate::machine::customer::Customer;
 use crate::machine::root::{DeskOutcome, DeskRequest, Root};
 use crate::pages::AccountsState;
 use crate::recovery::{AREA, DeskChange};
@@ -88,7 +88,7 @@ fn require_usable(FoundWallet { customer, number, .. }: &FoundWallet) -> Result<
     if customer.closed {
         return Err(ApiErrorKind::AccountClosed.into());
     }
-    let is_active = customer.card(number).is_some_and(|card| card.state == CardState::Active);
+    let is_active = customer.is_active_number(number);
     if customer.blocked || !is_active { Err(ApiErrorKind::CardBlocked.into()) } else { Ok(()) }
 }
 

@@ -1,6 +1,7 @@
 //! Customers, wallets and statements as the accounts API shows them.
 
 use chrono::{NaiveDate, SecondsFormat};
+use domain::customer::Contact;
 use domain::tender::Wallet;
 use runtime::clock::Clock;
 use schemars::JsonSchema;
@@ -85,6 +86,9 @@ pub(super) struct CustomerResponse {
     closed: bool,
     cards: Vec<ShownCard>,
     wallets: Vec<WalletResponse>,
+    /// Receipts and orders carry it. It finds the customer like a card.
+    id: Option<String>,
+    contact: Contact,
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -103,11 +107,13 @@ impl CustomerResponse {
             |card: Card| ShownCard { number: card.number, state: card.state, day_max: card.day_max.map(Into::into) };
         CustomerResponse {
             owner: customer.owner,
+            id: customer.id(),
+            contact: customer.contact.as_deref().cloned().unwrap_or_default(),
+            cards: customer.cards_and_phones().into_iter().map(card_view).collect(),
             name: customer.name,
             tier: customer.tier,
             blocked: customer.blocked,
             closed: customer.closed,
-            cards: customer.cards.into_iter().map(card_view).collect(),
             wallets,
         }
     }

@@ -1,8 +1,10 @@
 //! Identifying the customer. The request runs in the background, so scanning continues meanwhile.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use actix::Message;
+use domain::customer::{CustomerRecord, is_id};
 use domain::loyalty::phone;
 use domain::receipt::account::{KnownCustomer, PointsGiven};
 use domain::receipt::{OpenReceipt, ReceiptEvent, ReceiptInput};
@@ -10,7 +12,7 @@ use domain::sale_error::SaleError;
 use domain::tender::Wallet;
 use link::requests::{AskAbove, IdentifyRpc, TillOperationsRpc};
 use messages::v1::accounts::{
-    Identification, IdentifiedCustomer, IdentifyCustomer, ReceiptSettlement, TillOperations, WalletState,
+    DeclineCode, Identification, IdentifiedCustomer, IdentifyCustomer, ReceiptSettlement, TillOperations, WalletState,
 };
 use messages::v1::receipt::FoundReceipt;
 use messages::v1::till::{TillError, TillReply};
@@ -18,9 +20,10 @@ use runtime::reference::ActorRef;
 
 use super::witness::recent;
 use super::{BACKGROUND_DEADLINE, COUNTER_DEADLINE, TillAccounts};
+use crate::customers;
 use crate::sale::taxes::exempt_customer;
 use crate::storage::store::TillChanges;
-use crate::till_state::{TillState, refused};
+use crate::till_state::TillState;
 use crate::till_status::JournalRecord;
 use crate::upstream::ask;
 
@@ -32,6 +35,11 @@ const CUSTOMER_DIGITS: std::ops::RangeInclusive<usize> = 4..=20;
 pub(super) struct CustomerLookup {
     sequence: u64,
     number: String,
+}
+
+pub(super) struct RecordLookup {
+    number: String,
+    found: Option<CustomerRecord>,
 }
 
 /// The store's answer to a customer look-up.
@@ -57,7 +65,7 @@ impl TillAccounts {
     /// Sets the customer of the receipt, opening one if there is none yet.
     pub(crate) async fn customer(&mut self, till_state: &mut TillState, number: &str) -> Result<TillReply, TillError> {
         till_state.may_sell()?;
-        let number = customer_digits(number).map_err(refused)?;
+        let number = customers::number_on_receipt(till_state, number).await?;
         let records = match till_state.receipt() {
             Some(_) => till_state.decide(&ReceiptInput::Customer { number })?,
             None => vec![
@@ -66,8 +74,44 @@ impl TillAccounts {
             ],
         };
         till_state.commit(TillChanges::of(records)).await?;
+        self.read_record(till_state).await;
+        // A till that is cut off must give the customer's prices too.
+        let known = self.known_by_record(till_state);
+        if known != KnownCustomer::default() {
+            till_state.record(&ReceiptInput::Known(Box::new(known))).await?;
+        }
         self.identify_in_background(till_state);
         Ok(till_state.due_reply())
+    }
+
+    /// Reads the customer of the open receipt from the catalogue, unless it has done so already.
+    pub(crate) async fn read_record(&mut self, till_state: &TillState) {
+        let Some(number) = whose_receipt(till_state) else { return self.record = None };
+        if self.record.as_ref().is_none_or(|known| known.number != number) {
+            let found = Box::pin(customers::by_number(till_state, number)).await.unwrap_or_default();
+            self.record = Some(RecordLookup { number: number.to_owned(), found });
+        }
+    }
+
+    pub(crate) fn record(&self, till_state: &TillState) -> Option<&CustomerRecord> {
+        let number = whose_receipt(till_state)?;
+        self.record.as_ref().filter(|known| known.number == number)?.found.as_ref()
+    }
+
+    /// Returns the groups and the price list that the catalogue has for the customer.
+    fn known_by_record(&self, till_state: &TillState) -> KnownCustomer {
+        let mut known = KnownCustomer::default();
+        let Some(record) = self.record(till_state) else { return known };
+        // Customer groups list cards and phones, and an id stands for all of them.
+        if till_state.receipt().and_then(OpenReceipt::customer).is_some_and(is_id) {
+            let rules = till_state.catalogue.promotions();
+            let numbers = record.cards.iter().chain(&record.contact.phones);
+            known.groups.extend(BTreeSet::from_iter(numbers.flat_map(|it| rules.groups.of_customer(it)).cloned()));
+        }
+        if till_state.catalogue.directory().price_list_in_use(&record.contact.price_list).is_some() {
+            known.price_list.clone_from(&record.contact.price_list);
+        }
+        known
     }
 
     /// Asks in the background who the customer of the open receipt is.
@@ -109,9 +153,16 @@ impl TillAccounts {
         if !answered.is_for_open_receipt(till_state) {
             return false;
         }
+        // The accounts have yet to hear of a customer who is new, and are asked again.
+        let is_unknown =
+            matches!(&answered.identified, Identification::Declined(it) if it.code == DeclineCode::UnknownCard);
+        if is_unknown && is_id(&answered.number) && self.record(till_state).is_some() {
+            return true;
+        }
         if let Identification::Customer(customer) = &answered.identified {
             let rules = till_state.catalogue.promotions();
             let inherited = customer.replaced_cards.iter().flat_map(|card| rules.groups.of_customer(card));
+            let by_record = self.known_by_record(till_state);
             let known = ReceiptInput::Known(Box::new(KnownCustomer {
                 owner: customer.owner,
                 // Nothing can be erased from the journal, and no rule needs the name.
@@ -121,7 +172,8 @@ impl TillAccounts {
                 first_purchase: customer.first_purchase,
                 referred_by: customer.referred_by,
                 points: customer.wallets.iter().filter_map(points_given).collect(),
-                groups: inherited.cloned().collect(),
+                groups: inherited.cloned().chain(by_record.groups).collect(),
+                price_list: by_record.price_list,
             }));
             // A receipt that is already being fiscalised keeps only the number.
             if let Ok(records) = till_state.decide(&known)
@@ -202,6 +254,12 @@ impl TillAccounts {
         let is_wanted = |state: &&WalletState| state.wallet == wallet && asset.is_none_or(|asset| state.asset == asset);
         self.identified_customer(till_state)?.wallets.iter().find(is_wanted)
     }
+}
+
+/// Returns the number of the open receipt's customer, or else of its order's.
+fn whose_receipt(till_state: &TillState) -> Option<&str> {
+    let receipt = till_state.receipt()?;
+    receipt.customer().or(receipt.order().map(|task| task.order.terms.customer.id.as_str()))
 }
 
 /// Returns the sequence of the open receipt, or of the next one.

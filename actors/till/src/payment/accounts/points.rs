@@ -132,6 +132,7 @@ impl TillAccounts {
         let awards = earnings(till_state, receipt).into_iter().flat_map(|earning| earning.awards);
         CustomerAccount {
             known: self.identification(till_state).cloned(),
+            record: self.record(till_state).cloned(),
             asking: self.is_identifying(),
             points_max: self.points_max(till_state),
             burned: receipt.burn().map_or(Money::ZERO, |burn| burn.taken.amount),

@@ -82,7 +82,9 @@ impl Receipt {
 
     /// The first release counted the rounding of cash among the lines' discounts, and stated only its sum.
     fn add_stated_rounding(&self, lines: &mut [BookedLine<'_>]) {
-        if self.rounding.is_zero() || lines.iter().any(|line| !line.taxed.off.is_empty()) {
+        // A refund's rounding may have cancelled that of its sale, which leaves its lines without any.
+        let is_by_receipt = self.of.is_some() && self.lines.iter().all(|line| line.of_line.is_some());
+        if self.rounding.is_zero() || is_by_receipt || lines.iter().any(|line| !line.taxed.off.is_empty()) {
             return;
         }
         if let Some(line) = lines.iter_mut().max_by_key(|line| (line.discount.abs(), line.taxed.amount)) {

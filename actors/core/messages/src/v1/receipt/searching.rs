@@ -29,11 +29,21 @@ pub enum ReceiptScope {
 /// A till searches the closed receipts of its store. Repeat: yes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReceiptQuery {
-    /// It is a part of an item's name, a total, a receipt's number, a customer's number or the end of a bank card's.
+    /// It is a part of an item's name, a total, a receipt's number, a customer or the end of a bank card's number.
     pub text: String,
+    /// These are the numbers of the customers whom the till has found by the text.
+    #[serde(default)]
+    pub customers: Vec<String>,
     pub scope: ReceiptScope,
     pub till: TillId,
     pub today: NaiveDate,
+}
+
+impl Receipt {
+    /// Tells whether the receipt carries this id, card or phone.
+    pub fn is_for(&self, customer: &str) -> bool {
+        self.customer.as_ref().is_some_and(|own| phone::same(own, customer))
+    }
 }
 
 impl ReceiptQuery {
@@ -46,8 +56,9 @@ impl ReceiptQuery {
             .filter(|text| text.len() == CARD_END_DIGITS && text.bytes().all(|it| it.is_ascii_digit()))
     }
 
-    pub fn customer(&self) -> Option<String> {
-        phone::digits(&self.text).filter(|digits| digits.len() >= CARD_END_DIGITS)
+    pub fn customer_numbers(&self) -> Vec<String> {
+        let typed = phone::digits(&self.text).filter(|digits| digits.len() >= CARD_END_DIGITS);
+        self.customers.iter().cloned().chain(typed).collect()
     }
 
     /// Reads "2-117", also with its store in front, or "117" for the till's own receipt.
@@ -86,6 +97,6 @@ impl ReceiptQuery {
             || self.total() == Some(receipt.total)
             || self.number() == Some((receipt.till, receipt.sequence))
             || self.card_end().is_some_and(|end| cards.any(|proof| proof.card.ends_with(end)))
-            || self.customer().zip(receipt.customer.as_ref()).is_some_and(|(typed, own)| phone::same(own, &typed))
+            || self.customer_numbers().iter().any(|number| receipt.is_for(number))
     }
 }

@@ -1,0 +1,78 @@
+//! How a feature on a server reads and adds customers. The accounts keep them, and publish them as datasets.
+
+use std::collections::BTreeSet;
+
+use db::Executor;
+use domain::customer::{CustomerRecord, is_id};
+use domain::loyalty::phone;
+use domain::search::SearchText;
+use link::datasets;
+use link::datasets::read::{by_keys, scan};
+use messages::codec::to_body;
+use messages::v1::catalogue::{CUSTOMER_NUMBERS, CUSTOMERS};
+use sea_orm::{DatabaseTransaction, DbErr};
+
+/// This dataset stays at the head office. It has by their ids the customers whom the accounts have yet to take in.
+pub const NEW_CUSTOMERS: &str = "new_customers";
+/// A text that more customers match tells nobody apart.
+const MATCHES_MAX: usize = 200;
+
+/// It is what a server knows of an id or a card.
+#[derive(Default)]
+pub struct FoundCustomer {
+    /// It is that in the dataset of customers, once the accounts have published the number.
+    pub key: Option<String>,
+    pub record: Option<CustomerRecord>,
+}
+
+impl FoundCustomer {
+    pub fn is_erased(&self) -> bool {
+        self.key.is_some() && self.record.is_none()
+    }
+}
+
+pub async fn by_number(db: &dyn Executor, number: &str) -> Result<FoundCustomer, DbErr> {
+    // The accounts publish a customer before they take them off the waiting ones.
+    let waiting = by_keys(db, NEW_CUSTOMERS, [number]).await?.remove(number);
+    let Some(key) = by_keys::<String>(db, CUSTOMER_NUMBERS, [number]).await?.remove(number) else {
+        return Ok(FoundCustomer { key: None, record: waiting });
+    };
+    let record = by_keys(db, CUSTOMERS, [key.as_str()]).await?.remove(&key);
+    Ok(FoundCustomer { key: Some(key), record })
+}
+
+/// Returns the numbers that receipts carry for whoever has the id, card, phone, mail address or name `typed`. A number
+/// is among them itself, since it need not belong to anybody.
+pub async fn numbers_of(db: &dyn Executor, typed: &str) -> Result<Vec<String>, DbErr> {
+    let digits = phone::digits(typed);
+    let mut found = Vec::new();
+    if let Some(id) = digits.as_ref().filter(|digits| is_id(digits)) {
+        found.extend(by_number(db, id).await?.record);
+    } else {
+        let words = SearchText::new(typed);
+        let is_meant = |customer: &CustomerRecord| match digits {
+            Some(_) => customer.has_number(typed),
+            None => customer.contact.has_email(typed) || (!words.is_empty() && words.matches(&customer.name)),
+        };
+        scan(db, CUSTOMERS, |_, customer| found.extend(Some(customer).filter(is_meant))).await?;
+    }
+    let mut numbers = BTreeSet::from([digits.unwrap_or_else(|| typed.to_owned())]);
+    numbers.extend(found.iter().take(MATCHES_MAX).flat_map(CustomerRecord::receipt_numbers));
+    Ok(Vec::from_iter(numbers))
+}
+
+/// Adds customers at the head office, each once however often it is told. One whose phone is known is merged into its
+/// owner. Returns the ids that have been erased, and so are not added again.
+pub async fn add(transaction: &DatabaseTransaction, new: &[CustomerRecord]) -> Result<Vec<String>, DbErr> {
+    let mut erased = Vec::new();
+    let mut unknown = Vec::new();
+    for customer in new {
+        match by_number(transaction, &customer.id).await? {
+            found if found.is_erased() => erased.push(customer.id.clone()),
+            FoundCustomer { record: None, .. } => unknown.push((customer.id.clone(), to_body(customer))),
+            FoundCustomer { .. } => {}
+        }
+    }
+    datasets::put(transaction, NEW_CUSTOMERS, unknown).await?;
+    Ok(erased)
+}

@@ -1,0 +1,138 @@
+//! Ties orders to their customers. An order has its own copy of the name and the contacts, for its papers and for
+//! searches. A till sends only the id, so the copy is filled in here, and it goes when the customer is erased.
+
+use std::cell::RefCell;
+use std::time::Duration;
+
+use db::trail::Redo;
+use db::{QueryExt, node_settings};
+use domain::customer::{CustomerRecord, new_id};
+use domain::customer_order::{CustomerOrder, OrderCustomer};
+use domain::validation_error;
+use link::datasets::encoded;
+use link::notifier::Notifier;
+use messages::v1::catalogue::CUSTOMERS;
+use program::customers::{self, by_number};
+use runtime::periodic_task::PeriodicTask;
+use runtime::spec::ChildSpec;
+use sea_orm::{DatabaseTransaction, DbErr};
+use serde_json::{Value, json};
+use uuid::Uuid;
+
+use crate::book::{OrderBook, OrderBookError};
+use crate::{RECOVERY, records};
+
+/// This setting has the version of the customers up to which orders have followed them.
+const CURSOR: &str = "orders_follow_customers";
+const CHANGES_AT_ONCE: u64 = 1_000;
+const RETRY_INTERVAL: Duration = Duration::from_secs(60);
+const PAUSE: Duration = Duration::from_millis(50);
+/// An order with a customer has this key until the accounts have published them.
+const UNPUBLISHED: &str = "";
+
+/// Fills in or erases the order's copy, and returns its `customer_key`. Whoever has a deposit to get back keeps a name.
+pub(crate) async fn follow_record(
+    db: &DatabaseTransaction,
+    order: &mut CustomerOrder,
+) -> Result<Option<String>, DbErr> {
+    let is_settled = !order.deposit().is_positive();
+    let customer = &mut order.terms.customer;
+    if customer.id.is_empty() {
+        return Ok(None);
+    }
+    let found = by_number(db, &customer.id).await?;
+    if found.is_erased() && is_settled {
+        *customer = customer.without_contact();
+        db::changes::redact(db, RECOVERY.area, &order.number, |redo| replace_customer(redo, customer)).await?;
+    } else if let Some(record) = found.record.as_ref().filter(|_| customer.name.is_empty()) {
+        customer.fill_from(record);
+    }
+    Ok(Some(found.key.unwrap_or_else(|| UNPUBLISHED.to_owned())))
+}
+
+fn replace_customer(redo: &mut Redo, customer: &OrderCustomer) {
+    let Ok(mut state) = serde_json::from_str::<Value>(redo.state.get()) else { return };
+    if let Some(named) = state.pointer_mut("/order/terms/customer") {
+        *named = json!(customer);
+        redo.state = Redo::step(&redo.kind, &state).state;
+    }
+}
+
+/// Gives the customer of a new order an id: the one that was asked for, the one `found` by their contacts, or a new one.
+pub(crate) async fn identify(
+    db: &DatabaseTransaction,
+    customer: &mut OrderCustomer,
+    found: Option<String>,
+) -> Result<(), OrderBookError> {
+    if !customer.id.is_empty() {
+        let record = by_number(db, &customer.id).await?.record;
+        customer.fill_from(&record.ok_or_else(|| validation_error!("id", "bad-customer", given = customer.id))?);
+    } else if let Some(id) = found {
+        customer.id = id;
+    } else {
+        let new = CustomerRecord::new(new_id(Uuid::now_v7()), customer.name.clone(), customer.to_contact());
+        customer.id.clone_from(&new.id);
+        customers::add(db, &[new]).await?;
+    }
+    Ok(())
+}
+
+impl OrderBook {
+    pub(crate) fn customer_follower(self, published: &Notifier) -> ChildSpec<PeriodicTask> {
+        let published = published.clone();
+        let listener = RefCell::new(None);
+        PeriodicTask::spec("orders/customers", Duration::ZERO, PAUSE, async move || {
+            if let Some(mut changed) = listener.take() {
+                tokio::time::timeout(RETRY_INTERVAL, link::notifier::Listener::notified(&mut changed)).await.ok();
+            }
+            listener.replace(Some(published.listen()));
+            while self.follow_customers().await? {}
+            Ok::<(), DbErr>(())
+        })
+    }
+
+    /// Returns whether more changes may wait.
+    async fn follow_customers(&self) -> Result<bool, DbErr> {
+        let reader = &self.database.reader;
+        let followed: u64 = node_settings::read(reader, CURSOR).await?;
+        let changes = encoded::changes(reader, CUSTOMERS, followed, CHANGES_AT_ONCE).await?;
+        let Some(reached) = changes.last().map(|change| change.version) else { return Ok(false) };
+
+        // A customer who is gone was erased, or merged into one with another key.
+        let gone = Vec::from_iter(changes.iter().filter(|change| change.deleted).map(|change| change.key.as_str()));
+        self.save_again([UNPUBLISHED].into_iter().chain(gone.iter().copied()).collect()).await?;
+        node_settings::write(&self.database.writer, CURSOR, &reached).await?;
+        if !gone.is_empty() {
+            self.database.wipe_log().await;
+        }
+        Ok(true)
+    }
+
+    /// Names the orders that have arrived before their customers.
+    pub(crate) async fn name_waiting(&self) -> Result<(), DbErr> {
+        self.save_again(vec![UNPUBLISHED]).await
+    }
+
+    /// Makes the orders with these customers' keys follow their records.
+    async fn save_again(&self, keys: Vec<&str>) -> Result<(), DbErr> {
+        let mut filter = db::filter::SqlFilter::default();
+        filter.among("customer_key", Some(keys));
+        let select = db::sql(format!("SELECT id FROM customer_order WHERE {}", filter.sql), filter.values);
+        let ids: Vec<String> = select.fetch_column(&self.database.reader).await?;
+        for id in ids.iter().filter_map(|id| id.parse().ok()) {
+            let transaction = self.begin().await?;
+            let Some(mut order) = records::get(&transaction, id).await? else { continue };
+            let before = order.terms.customer.clone();
+            let key = follow_record(&transaction, &mut order).await?;
+            if order.terms.customer == before {
+                // Nothing has changed that a webhook should hear of.
+                let update = "UPDATE customer_order SET customer_key = $1 WHERE id = $2";
+                db::sql(update, [key.into(), id.to_string().into()]).execute(&transaction).await?;
+            } else {
+                self.save(&transaction, &order).await?;
+            }
+            transaction.commit().await?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,249 @@
+//! One customer is known to tills, receipts, orders and the accounts, and can be erased from all of them.
+
+use std::path::{Path, PathBuf};
+
+use domain::customer::{Contact, CustomerRecord};
+use domain::ids::TillId;
+use messages::v1::receipt::searching::ReceiptScope;
+use messages::v1::till::{TillCommand, TillReply};
+use reqwest::Method;
+use sandbox::management::shows;
+use sandbox::office::until_ok;
+use sandbox::shop::Shop;
+use sandbox::visitor::Visitor;
+use sandbox::{PATIENCE, in_system};
+use serde_json::{Value, json};
+
+const POINTS: &str = r#"{"do":"settings","section":"loyalty","value":{"programmes":[{"asset":1,"name":"Points","from":"2026-01-01","campaigns":[{"id":1,"name":"Everyday"}],"earn":[{"name":"A point for 10","campaign":1,"give":{"per_step":{"step":"10","points":"1"}}}]}]}}
+{"do":"settle"}"#;
+const BUY_COFFEE: &str = r#"{"do":"sell","code":"COFFEE"}
+{"do":"pay","tender":"cash","amount":"400.00"}
+{"do":"settle"}"#;
+const CUT_OFF: &str = r#"{"do":"link","between":["till","store"],"up":false}"#;
+const RECONNECT: &str = r#"{"do":"link","between":["till","store"],"up":true}
+{"do":"settle"}"#;
+
+async fn at_till(shop: &mut Shop, command: TillCommand) -> TillReply {
+    let store = shop.store.clone();
+    shop.chain().ask(&store, TillId(1), PATIENCE, command).await.unwrap().unwrap()
+}
+
+async fn add_at_till(shop: &mut Shop, name: &str, phone: &str) -> TillReply {
+    let contact = Box::new(Contact { phones: vec![phone.to_owned()], ..Contact::default() });
+    at_till(shop, TillCommand::AddCustomer { name: name.to_owned(), contact }).await
+}
+
+/// Waits until the till finds so many customers by `text`.
+async fn found(shop: &mut Shop, text: &str, count: usize) -> Vec<CustomerRecord> {
+    until_ok(text, async || {
+        let found = at_till(shop, TillCommand::FindCustomers { text: text.to_owned() }).await.customers.unwrap();
+        if found.len() == count { Ok(found) } else { Err(format!("{found:?}")) }
+    })
+    .await
+}
+
+/// Waits until the accounts know the number.
+async fn customer(owner: &Visitor, number: &str) -> Value {
+    let path = format!("/api/accounts/customers/{number}");
+    let page = until_ok(number, async || owner.try_page(&path).await.ok_or_else(String::new)).await;
+    serde_json::from_str(&page).unwrap()
+}
+
+async fn page_of(owner: &Visitor, number: &str) -> String {
+    format!("/accounts/{}", customer(owner, number).await["owner"])
+}
+
+async fn add_on_page(owner: &Visitor, fields: &[(&str, &str)]) {
+    owner.submit("/accounts", &[&[("do", "add"), ("points", "true"), ("asset", "1")], fields].concat()).await;
+}
+
+#[test]
+fn a_purchase_belongs_to_the_customer_however_the_phone_is_typed() {
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        shop.run(POINTS).await;
+        let owner = shop.visitor("admin").await;
+        add_on_page(&owner, &[("name", "Maria O'Neil"), ("phone", "(718) 555-0142"), ("email", "m@example.com")]).await;
+        for typed in ["oneil", "o'ne mar", "0142", "718555", "m@exa"] {
+            assert_eq!(found(&mut shop, typed, 1).await[0].name, "Maria O'Neil", "{typed}");
+        }
+        shop.run(r#"{"do":"card","number":"7185550142"}"#).await;
+        shop.run(BUY_COFFEE).await;
+
+        shows(&owner, &page_of(&owner, "7185550142").await, "Coffee").await;
+        let receipt = owner.page("/receipts/S1/1/1").await;
+        assert!(receipt.contains("Maria O") && !receipt.contains("0142"), "{receipt}");
+        for typed in ["maria", "718-555-0142", "M@example.com"] {
+            assert!(owner.page(&format!("/receipts?customer={typed}")).await.contains("/receipts/S1/1/1"), "{typed}");
+            let search = TillCommand::SearchReceipts { text: typed.to_owned(), scope: ReceiptScope::All };
+            let reply = at_till(&mut shop, search).await;
+            assert_eq!((reply.receipts.unwrap().len(), reply.customers.unwrap().len()), (1, 1), "{typed}");
+        }
+        assert!(!owner.page("/receipts?customer=tom").await.contains("/receipts/S1/1/1"));
+
+        // A layaway keeps the customer of the sale, who earns the points when the goods are collected.
+        shop.run(
+            r#"{"do":"card","number":"7185550142"}
+{"do":"sell","code":"COFFEE"}
+{"do":"place_order","id":"o","kind":"layaway","customer":{"name":""},"deposit":"49.00"}
+{"do":"pay","tender":"cash","amount":"49.00"}
+{"do":"settle"}
+{"do":"find_order","text":"maria","expect":{"order.deposit":"49.00"}}
+{"do":"collect","order":"@o"}
+{"do":"pay","tender":"cash","amount":"300.00"}
+{"do":"settle"}"#,
+        )
+        .await;
+        assert_eq!(customer(&owner, "7185550142").await["wallets"][0]["balance"], "68.00");
+        shop.close().await;
+    });
+}
+
+#[test]
+fn a_till_that_is_cut_off_adds_customers_and_a_duplicate_joins_its_owner() {
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        shop.run(POINTS).await;
+        let owner = shop.visitor("admin").await;
+        shop.run(CUT_OFF).await;
+        add_on_page(&owner, &[("name", "Ann Lee"), ("phone", "+44 7700 900001")]).await;
+        for (name, phone) in [("Annie", "07700 900001"), ("Bob Ray", "07700 900002")] {
+            assert_eq!(add_at_till(&mut shop, name, phone).await.customers, None);
+            shop.run(BUY_COFFEE).await;
+        }
+        let known = add_at_till(&mut shop, "Robert", "+447700900002").await.customers.unwrap();
+        assert_eq!(known, found(&mut shop, "ray", 1).await);
+
+        shop.run(RECONNECT).await;
+        for (phone, name) in [("07700900001", "Ann Lee"), ("07700900002", "Bob Ray")] {
+            until_ok(name, async || {
+                let customer = customer(&owner, phone).await;
+                let has_points = customer["name"] == name && customer["wallets"][0]["balance"] == "34.00";
+                if has_points { Ok(()) } else { Err(customer.to_string()) }
+            })
+            .await;
+            shows(&owner, &page_of(&owner, phone).await, "Coffee").await;
+        }
+        found(&mut shop, "annie", 0).await;
+        found(&mut shop, "900001", 1).await;
+        shop.close().await;
+    });
+}
+
+#[test]
+fn customers_on_a_price_list_pay_its_prices_at_a_till_that_is_cut_off_and_on_orders() {
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        let owner = shop.visitor("admin").await;
+        let list = owner.send_json(Method::POST, "/api/v1/price-lists", &json!({ "name": "Trade" })).await;
+        let list = list["id"].as_str().unwrap();
+        let kind = format!("list:{list}");
+        let draft = [("do", "save"), ("name", "2026"), ("price_kind", &kind), ("rows", "COFFEE; 1")];
+        owner.submit("/price-documents/0", &draft).await;
+        assert!(owner.page("/price-documents/1").await.contains("Price list “Trade”"));
+        let rows = json!([{ "item": "COFFEE", "price": "300.00" }, { "item": "MILK", "price": "95.00" }]);
+        let prices = json!({ "name": "Trade", "kind": "member", "list": list, "rows": rows });
+        owner.send_json(Method::POST, "/api/v1/price-documents", &prices).await;
+        add_on_page(&owner, &[("name", "Café Uno"), ("phone", "07700 900003"), ("price_list", list)]).await;
+        add_on_page(&owner, &[("name", "Walk In"), ("phone", "07700 900004")]).await;
+        let trader = found(&mut shop, "cafe", 1).await.remove(0);
+        found(&mut shop, "walk", 1).await;
+        shop.run(r#"{"do":"settle"}"#).await;
+
+        shop.run(CUT_OFF).await;
+        shop.run(
+            r#"{"do":"sell","code":"COFFEE"}
+{"do":"sell","code":"MILK","expect":{"due":"438.90"}}
+{"do":"card","number":"07700900004","expect":{"due":"438.90"}}
+{"do":"card","number":"07700900003"}
+{"do":"pay","tender":"cash","amount":"500.00","expect":{"receipt.total":"389.90"}}"#,
+        )
+        .await;
+        shop.run(RECONNECT).await;
+        assert_eq!(shop.incidents().await, [""; 0]);
+
+        let lines = json!([{ "item": "COFFEE", "quantity": "2" }]);
+        let quote = json!({ "kind": "quote", "customer": { "id": trader.id }, "lines": lines });
+        let quote = owner.send_json(Method::POST, "/api/v1/customer-orders", &quote).await;
+        assert_eq!([&quote["total"], &quote["customer"]["name"]], ["600.00", "Café Uno"]);
+        shop.close().await;
+    });
+}
+
+/// Lists the databases of all nodes with their logs. Backups keep a customer until they expire.
+fn live_files(folder: &Path) -> Vec<PathBuf> {
+    let paths = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+    let kept = paths.filter(|path| !path.ends_with("backups"));
+    kept.flat_map(|path| if path.is_dir() { live_files(&path) } else { vec![path] }).collect()
+}
+
+fn files_with(folder: &Path, texts: &[&str]) -> Vec<String> {
+    let mut found = Vec::new();
+    for path in live_files(folder) {
+        let bytes = String::from_utf8_lossy(&std::fs::read(&path).unwrap_or_default()).to_lowercase();
+        found.extend(texts.iter().filter(|text| bytes.contains(**text)).map(|text| format!("{text} in {path:?}")));
+    }
+    found
+}
+
+const CONTACTS_FILE: &str = "First Name,Last Name,Email Address,Phone Number,Company Name,Street Address 1,Memo
+Ada,Quillfeather,quill@example.com,+447700900771,Inkwell Ltd,1 Parchment Row,pays monthly
+Bob,Mailonly,bob@example.com,,,,
+";
+const PERSONAL: [&str; 10] =
+    ["quill", "900771", "inkwell", "parchment", "thornbury", "900772", "bramble", "zebedee", "900773", "hawksmoor"];
+
+#[test]
+fn an_erased_customer_is_in_no_database_of_any_node() {
+    in_system(async {
+        let mut shop = Shop::open().await;
+        shop.run(POINTS).await;
+        let owner = shop.visitor("admin").await;
+        let imported = owner.ask(Method::POST, "/api/accounts/import").body(CONTACTS_FILE).send().await.unwrap();
+        let imported: Value = imported.json().await.unwrap();
+        assert_eq!(json!([imported["new"], imported["ignored_columns"]]), json!([2, []]), "{imported}");
+        let ada = found(&mut shop, "inkwell", 1).await.remove(0).contact;
+        assert_eq!([ada.email, ada.address, ada.note], ["quill@example.com", "1 Parchment Row", "pays monthly"]);
+        add_on_page(&owner, &[("name", "Tess Thornbury"), ("phone", "07700 900772"), ("address", "2 Bramble Lane")])
+            .await;
+        found(&mut shop, "thornbury", 1).await;
+
+        add_at_till(&mut shop, "Zebedee Stone", "07700 900773").await;
+        shop.run(BUY_COFFEE).await;
+        for phone in ["07700900771", "07700900772"] {
+            shop.run(&json!({ "do": "card", "number": phone }).to_string()).await;
+            shop.run(BUY_COFFEE).await;
+        }
+        shop.run(
+            r#"{"do":"sell","code":"MILK"}
+{"do":"place_order","id":"o","kind":"layaway","customer":{"name":"Ivy Hawksmoor","phone":"07700 900774"},"deposit":"10.00"}
+{"do":"pay","tender":"cash","amount":"10.00"}
+{"do":"settle"}
+{"do":"collect","order":"@o"}
+{"do":"pay","tender":"cash","amount":"79.90"}
+{"do":"settle"}"#,
+        )
+        .await;
+        let lines = json!([{ "item": "COFFEE", "quantity": "1" }]);
+        let buyer = json!({ "name": "Tess Thornbury", "phone": "+447700900772" });
+        let quote = json!({ "kind": "quote", "customer": buyer, "lines": lines });
+        owner.send_json(Method::POST, "/api/v1/customer-orders", &quote).await;
+        let tess = page_of(&owner, "07700900772").await;
+        let details = [("do", "details"), ("name", "Tessa Thornbury"), ("phone", "07700 900772")];
+        owner.submit(&tess, &details).await;
+        shows(&owner, &tess, "/customer-orders/").await;
+        assert!(files_with(shop.folder.path(), &PERSONAL).len() >= PERSONAL.len());
+
+        for phone in ["07700900771", "07700900772", "07700900773", "07700900774"] {
+            owner.submit(&page_of(&owner, phone).await, &[("do", "erase")]).await;
+        }
+        until_ok("the erasure", async || {
+            shop.run(r#"{"do":"settle"}"#).await;
+            let left = files_with(shop.folder.path(), &PERSONAL);
+            if left.is_empty() { Ok(()) } else { Err(left.join("\n")) }
+        })
+        .await;
+        found(&mut shop, "mailonly", 1).await;
+        shop.close().await;
+    });
+}
