@@ -1,5 +1,6 @@
 //! What the managers of a chain see and do across features: reports, everyday questions, and the interface.
 
+mod archiving;
 mod books;
 mod cash;
 mod connections;

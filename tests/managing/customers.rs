@@ -7,7 +7,7 @@ use domain::ids::TillId;
 use messages::v1::receipt::searching::ReceiptScope;
 use messages::v1::till::{TillCommand, TillReply};
 use reqwest::Method;
-use sandbox::management::shows;
+use sandbox::management::{between, shows};
 use sandbox::office::until_ok;
 use sandbox::shop::Shop;
 use sandbox::visitor::Visitor;
@@ -166,6 +166,48 @@ fn customers_on_a_price_list_pay_its_prices_at_a_till_that_is_cut_off_and_on_ord
         let quote = json!({ "kind": "quote", "customer": { "id": trader.id }, "lines": lines });
         let quote = owner.send_json(Method::POST, "/api/v1/customer-orders", &quote).await;
         assert_eq!([&quote["total"], &quote["customer"]["name"]], ["600.00", "Café Uno"]);
+        shop.close().await;
+    });
+}
+
+#[test]
+fn points_reach_an_older_customer_and_stay_theirs_through_an_exchange_and_a_merge_that_is_undone() {
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        let owner = shop.visitor("admin").await;
+        add_on_page(&owner, &[("name", "Twin"), ("email", "twin@example.com")]).await;
+        let twin = found(&mut shop, "twin", 1).await.remove(0).id;
+        add_at_till(&mut shop, "Olive", "07700 900005").await;
+        customer(&owner, "07700900005").await;
+        shop.run(POINTS).await;
+        shop.run(
+            r#"{"do":"sell","code":"COFFEE"}
+{"do":"pay","id":"sale","tender":"cash","amount":"400.00"}
+{"do":"settle"}
+{"do":"exchange","of":"@sale","lines":[{"line":1,"quantity":"1"}]}
+{"do":"sell","code":"COFFEE","quantity":"2"}
+{"do":"pay","tender":"cash","amount":"349.00"}
+{"do":"settle"}"#,
+        )
+        .await;
+        let points = async |number: &str| customer(&owner, number).await["wallets"][0]["balance"].clone();
+        assert_eq!(points("07700900005").await, "69.00");
+
+        let survivor = page_of(&owner, &twin).await;
+        owner.submit(&survivor, &[("do", "merge"), ("number", "07700900005")]).await;
+        found(&mut shop, "olive", 0).await;
+        shop.run(&json!({ "do": "card", "number": twin }).to_string()).await;
+        shop.run(BUY_COFFEE).await;
+        let page = owner.page(&survivor).await;
+        let undo = [("do", "unmerge"), ("merge", between(&page, "name=\"merge\" value=\"", "\""))];
+        until_ok("the undoing", async || owner.post(&survivor, &undo).await).await;
+        shop.run(r#"{"do":"settle"}"#).await;
+        assert_eq!([points("07700900005").await, points(&twin).await], ["69.00", "34.00"]);
+
+        let file = "Name,Phone,Email\nPeter,07700 900005,peter@example.com\n";
+        owner.ask(Method::POST, "/api/accounts/import").body(file).send().await.unwrap();
+        assert_eq!(found(&mut shop, "peter", 1).await[0].contact.phones, [""; 0]);
+        assert_eq!(customer(&owner, "07700900005").await["name"], "Olive");
         shop.close().await;
     });
 }

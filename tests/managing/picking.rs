@@ -22,7 +22,8 @@ fn a_zone_and_its_prices_are_picked_and_a_till_sells_at_them() {
                 &[("do", "add"), ("name", "Night shift"), ("card", "7000000001"), ("phone", "+44 7700 900123")],
             )
             .await;
-        assert_eq!(owner.json("/accounts/options?find=night").await[0]["value"], "7000000001, 447700900123");
+        let id = owner.json("/api/accounts/customers/7000000001").await["id"].as_str().unwrap().to_owned();
+        assert_eq!(owner.json("/accounts/options?find=night").await[0]["value"], format!("7000000001, {id}"));
         assert_eq!(owner.json("/accounts/options?value=7000000001").await[0]["label"], "Night shift · 7000000001");
         owner.submit("/promotions/group?of=customers", &[("name", "staff"), ("members", "7000000001")]).await;
         says(&owner, "/promotions/groups", &["North", "Customers: 1"]).await;

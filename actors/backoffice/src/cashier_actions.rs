@@ -20,7 +20,7 @@ use strum::VariantArray;
 use trade::receipts::{self, COLUMNS, ReceiptKey, StoredReceipt, StoredReceiptKind};
 
 pub(crate) use self::rules::LossAction;
-use self::rules::{ReceiptAction, action_of_move, action_of_note, cards_short, is_still_owed};
+use self::rules::{ActionOnReceipt, action_of_move, action_of_note, cards_short, is_still_owed};
 use crate::cash::drawers::{DrawerId, closed_by, floats_short};
 use crate::cash::postings::day_of_move;
 use crate::day_corrections::MovingReceipt;
@@ -99,7 +99,7 @@ impl ActionBatch {
     }
 
     pub(crate) fn add_receipt(&mut self, receipt: &Receipt, kind: StoredReceiptKind, day: NaiveDate, times: i64) {
-        for ReceiptAction { action, amount, is_approved } in rules::of_receipt(receipt, kind) {
+        for ActionOnReceipt { action, amount, is_approved } in rules::of_receipt(receipt, kind) {
             let key = ActionDay { day, store: receipt.store.to_string() }.key(&receipt.operator.0, action);
             self.add(key, times, amount, is_approved);
         }

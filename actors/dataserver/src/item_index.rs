@@ -8,7 +8,7 @@ mod signature;
 mod subset;
 
 use std::cmp::Ordering;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -132,6 +132,13 @@ impl ItemIndex {
         Ok(self.current().await?.facets.products(&SearchText::new(text), rows))
     }
 
+    /// Returns the code of an item that stays, and charges one of those that leave as its deposit.
+    pub async fn charging_one_of(&self, leaving: &BTreeSet<&str>) -> Result<Option<String>, DbErr> {
+        let contents = self.current().await?;
+        let mut staying = contents.deposits.iter().filter(|(code, _)| !leaving.contains(code.as_str()));
+        Ok(staying.find(|(_, deposit)| leaving.contains(deposit.as_str())).map(|(code, _)| code.clone()))
+    }
+
     /// Lists the brands by name, and then the tags.
     pub async fn labels(&self) -> Result<Vec<FacetCount>, DbErr> {
         Ok(self.current().await?.facets.labels())
@@ -213,11 +220,14 @@ struct IndexContents {
     entries: IndexMap<Box<str>, IndexEntry>,
     /// It counts the items that are directly in each group.
     groups: BTreeMap<Arc<str>, usize>,
+    /// It has the code of each item that charges a deposit, with that of the deposit.
+    deposits: BTreeMap<String, String>,
     facets: FacetIndex,
 }
 
 impl IndexContents {
     fn apply(&mut self, row: DatasetRow) -> Result<(), DbErr> {
+        self.deposits.remove(&row.key);
         let old = if row.deleted {
             self.entries.swap_remove(row.key.as_str())
         } else {
@@ -254,6 +264,7 @@ impl IndexContents {
             text.push_str(&code);
             text.push('\n');
         }
+        self.deposits.extend(item.deposit.as_ref().map(|deposit| (item.code.0.clone(), deposit.0.clone())));
         let group = item.group.as_deref().map(|name| {
             let known = self.groups.entry(name.into());
             let shared = known.key().clone();

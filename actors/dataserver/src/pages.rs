@@ -1,6 +1,7 @@
 //! Pages of the catalogue, of the people at the tills and of the till settings, and their interface for machines.
 
 pub mod api;
+mod archive;
 mod barcode_rules;
 mod bulk;
 pub mod catalogue;
@@ -8,6 +9,7 @@ mod changes;
 mod contributions;
 mod edit;
 mod exports;
+mod group_rename;
 mod groups;
 pub mod imports;
 mod item;
@@ -118,6 +120,10 @@ fn routes() -> Vec<GuardedRoute> {
         get("/catalogue/items/{code:.+}", Some(ViewCatalogue), |route| route.to(item::page)).for_stores(),
         get("/catalogue/options", Some(ViewCatalogue), |route| route.to(options::list)).for_stores(),
         get(groups::PATH, Some(ViewCatalogue), |route| route.to(groups::page)).for_stores(),
+        get(group_rename::PATH, Some(ChangeCatalogue), |route| route.to(group_rename::page)),
+        post(group_rename::PATH, Some(ChangeCatalogue), |route| route.to(group_rename::submit)),
+        get(archive::PATH, Some(ViewCatalogue), |route| route.to(archive::page)).for_stores(),
+        post(archive::PATH, Some(ChangeCatalogue), |route| route.to(archive::restore)),
         get(products::PATH, Some(ViewCatalogue), |route| route.to(products::list)).for_stores(),
         get(products::PRODUCT, Some(ViewCatalogue), |route| route.to(products::page)).for_stores(),
         get(product_form::PATH, Some(ChangeCatalogue), |route| route.to(product_form::page)),

@@ -4,10 +4,12 @@
 //! manual price change does not wait for a million-row file. A restart keeps what was published and abandons a running
 //! import; importing the file again publishes only the rest.
 
+mod archive;
 mod blocks;
 pub(crate) mod due;
 pub mod edits;
 mod former_operators;
+mod groups;
 pub(crate) mod imports;
 pub mod log;
 pub(crate) mod operators;
@@ -236,7 +238,12 @@ impl CataloguePublisher {
                 rows::put(transaction, dataset, rows).await?
             }
             DatasetChange::Put(rows) => rows::put(transaction, dataset, rows).await?,
-            DatasetChange::Remove(keys) => rows::remove(transaction, dataset, keys).await?,
+            DatasetChange::Remove(keys) => {
+                if dataset == ITEMS {
+                    archive::keep(transaction, &self.ports.clock, &keys).await?;
+                }
+                rows::remove(transaction, dataset, keys).await?
+            }
         };
         before.log(transaction, &self.author, self.ports.clock.now_ms()).await?;
         Ok(written)

@@ -3,6 +3,7 @@
 //! Unknown fields are refused: a misspelt limit would otherwise mean no limit at all.
 
 mod checks;
+pub(crate) mod goods;
 mod scales;
 
 use domain::validation::{ValidationError, ValidationErrors};

@@ -66,7 +66,7 @@ pub(crate) async fn identify(
 ) -> Result<(), OrderBookError> {
     if !customer.id.is_empty() {
         let record = by_number(db, &customer.id).await?.record;
-        customer.fill_from(&record.ok_or_else(|| validation_error!("id", "bad-customer", given = customer.id))?);
+        customer.fill_from(&record.ok_or_else(|| validation_error!("customer", "bad-customer", given = customer.id))?);
     } else if let Some(id) = found {
         customer.id = id;
     } else {

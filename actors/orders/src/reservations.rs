@@ -1,6 +1,6 @@
 //! The goods that open orders wait for, by store and item.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use db::filter::SqlFilter;
 use db::{Executor, QueryExt};
@@ -11,6 +11,7 @@ use link::datasets::read::by_keys;
 use messages::v1::catalogue::ITEMS;
 use messages::v1::stock::{Reservation, ReservationFilter};
 use sea_orm::{DatabaseTransaction, DbErr, FromQueryResult};
+use uuid::Uuid;
 
 use crate::book::OrderBook;
 
@@ -42,6 +43,19 @@ pub(crate) async fn replace(transaction: &DatabaseTransaction, order: &CustomerO
         db::sql(insert, values).execute(transaction).await?;
     }
     Ok(())
+}
+
+/// Returns the ids of the orders that wait for an item which `is_meant`.
+pub(crate) async fn orders_with(db: &dyn Executor, is_meant: impl Fn(&str) -> bool) -> Result<BTreeSet<Uuid>, DbErr> {
+    #[derive(FromQueryResult)]
+    struct ReservedItem {
+        order_id: String,
+        item: String,
+    }
+
+    let rows: Vec<ReservedItem> =
+        db::sql("SELECT order_id, item FROM customer_order_reservation", []).fetch_rows(db).await?;
+    Ok(rows.iter().filter(|row| is_meant(&row.item)).filter_map(|row| row.order_id.parse().ok()).collect())
 }
 
 /// Lists them in the order of stores and items. Those of the same store and item are added up.

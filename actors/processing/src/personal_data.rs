@@ -50,7 +50,8 @@ async fn purchases_as_typed(db: &dyn Executor, number: &str) -> Result<Purchases
         if purchases.found.len() >= RECEIPTS_MAX {
             break;
         }
-        for stored in search::store_day(db, &visit.store, visit.day).await? {
+        for stored in search::store_day(db, &visit.store, visit.day).await?.into_iter().filter(|it| it.kind.is_closed())
+        {
             match purchase_with(number, &stored) {
                 Ok(purchase) => purchases.found.extend(purchase),
                 Err(_) => purchases.damaged.extend([stored.uid]),

@@ -4,6 +4,7 @@
 
 mod records;
 pub(crate) mod redo;
+mod renames;
 mod storage;
 
 use std::collections::BTreeSet;

@@ -80,6 +80,11 @@ pub fn register(context: &mut NodeContext, published: Notifier) -> Registration 
         RETIRE_INTERVAL,
         async move || task_book.retire(clock.trusted()).await,
     ));
+    let task_book = book.clone();
+    let renames = program::items::group_follower(context, "promotions/groups", async move |rename| {
+        task_book.follow_rename(rename).await.map_err(|error| anyhow::anyhow!(error.english_message()))
+    });
+    context.tree.child(renames);
     let events = follow_dataset::<events::PricesChanged>(context, "promotions/events");
     context.tree.child(events);
     Ok(Some(pages::pages(book)))

@@ -14,8 +14,12 @@ use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::{ITEMS, MENUS};
 use messages::v1::promotions::PROMOTIONS;
 use messages::v1::settings::TaxRules;
+use program::feature::NodeContext;
 use program::taxes::read_tax_rules;
 use runtime::actor::{Actor, Handle, Scope};
+use runtime::periodic_task::PeriodicTask;
+use runtime::reference::ActorRef;
+use runtime::spec::ChildSpec;
 use runtime::spec::StartError;
 use sea_orm::{DatabaseConnection, DbErr};
 use serde_json::{Value, json};
@@ -27,7 +31,7 @@ use crate::chain::menus::{CHAIN_KEY, StoreMenuRow, read_row, store_key};
 use crate::compat::EarlierMenu;
 use crate::menu::{DISHES_MAX, Menu};
 use crate::pricing::{PricingRules, read_promotions};
-use crate::setup::{EntryFinder, MenuContent, MenuEntry, RestaurantSetup};
+use crate::setup::{EntryFinder, MenuContent, MenuEntry, RestaurantSetup, follow_rename};
 use crate::store::{ONLY, OrderStore, RowKind, WriteBatch};
 use crate::wire::version;
 
@@ -288,4 +292,25 @@ impl Handle<PutSetup> for MenuKeeper {
     async fn handle(&mut self, PutSetup(setup): PutSetup, _: &Scope<MenuKeeper>) -> Result<(), DbErr> {
         self.put(setup).await
     }
+}
+
+/// Returns the task that renames groups in the store's own menu.
+pub(crate) fn group_follower(
+    context: &NodeContext,
+    menu: watch::Receiver<Arc<PublishedMenu>>,
+    keeper: ActorRef<PutSetup>,
+) -> ChildSpec<PeriodicTask> {
+    let reader = context.database.reader.clone();
+    program::items::group_follower(context, "restaurant/groups", async move |rename| {
+        let published = menu.borrow().clone();
+        let mut setup = published.setup.clone();
+        // A changed menu would count as the store's own again, in place of the chain's.
+        if published.is_own {
+            follow_rename(&reader, &mut setup.entries, rename).await?;
+        }
+        if setup.entries != published.setup.entries {
+            keeper.ask(PutSetup(setup)).await??;
+        }
+        Ok(())
+    })
 }

@@ -4,6 +4,7 @@
 pub mod cells;
 mod content;
 mod entry;
+mod renames;
 mod rooms;
 mod schedule;
 
@@ -20,6 +21,7 @@ pub use self::content::entry_mut;
 pub use self::content::{MenuContent, Modifier, ModifierGroup};
 pub use self::entry::EntryFinder;
 pub use self::entry::{ALL_ITEMS, MenuEntry, NONE};
+pub use self::renames::follow_rename;
 pub(crate) use self::rooms::table_names;
 pub use self::rooms::{PLAN_HEIGHT, PLAN_WIDTH, Room, TABLES_MAX, TablePlace};
 pub use self::schedule::{MenuDay, ServingTimes};

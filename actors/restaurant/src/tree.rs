@@ -93,9 +93,11 @@ pub fn register(
         revision: revision_sender,
     };
 
-    let tree = context.tree.group("restaurant", Strategy::OneForOne);
-    let keeper =
-        tree.child(ChildSpec::new("restaurant/menu", "menu_keeper", move || MenuKeeper::open(menu_ports.clone())));
+    let keeper = ChildSpec::new("restaurant/menu", "menu_keeper", move || MenuKeeper::open(menu_ports.clone()));
+    let keeper = context.tree.group("restaurant", Strategy::OneForOne).child(keeper);
+    let renames = menu_keeper::group_follower(context, menu.clone(), keeper.reference());
+    let tree = &mut context.tree;
+    tree.child(renames);
     let server = tree
         .child(ChildSpec::new("restaurant/server", "restaurant", move || RestaurantServer::open(server_ports.clone())));
     tree.child(reports::sender(reader.clone(), upstream.clone()));

@@ -11,6 +11,7 @@ use db::{Executor, QueryExt};
 use domain::barcode;
 use domain::country::Country;
 use domain::item::Item;
+use domain::item::group::GroupRename;
 use domain::item::variant::{VARIANTS_MAX, sort_variants};
 use domain::quantity::Unit;
 use domain::receipt::PriceVat;
@@ -24,13 +25,14 @@ use messages::codec::from_body;
 use messages::v1::catalogue::ITEMS;
 use messages::v1::settings::TaxRules;
 use migrations::stock::stock_item;
+use program::items::with_archived;
 use sea_orm::{
     ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect,
 };
 
 pub(crate) use self::finder::{ItemFinder, ItemMatch};
 use crate::rows::{KEYS_MAX, in_keys, unreadable, values};
-use crate::{Stock, settings};
+use crate::{Stock, StockError, settings, setup};
 
 /// The name changes with the form of the index, so that all items are indexed again.
 const VERSION: &str = "catalogue_folded";
@@ -38,6 +40,8 @@ const STEP_ITEMS: u64 = 2_000;
 /// This is enough for ten million items.
 const STEPS_MAX: usize = 5_000;
 const GROUPS_MAX: usize = 5_000;
+/// This holds for the rows of `stock_item` whose items are not archived.
+pub(crate) const ON_SALE: &str = "search <> ''";
 const ITEM: UpsertSpec =
     UpsertSpec::new("stock_item", &["code", "name", "search", "item_group", "barcodes", "deposit", "product"]);
 const BARCODE: UpsertSpec = UpsertSpec::new("stock_barcode", &["item", "barcode"]);
@@ -62,15 +66,38 @@ impl Stock {
         }
         Ok(())
     }
+
+    /// Renames a group in the margins, and in the index's archived items.
+    pub(crate) async fn follow_rename(&self, rename: &GroupRename) -> Result<(), StockError> {
+        self.index_catalogue().await?;
+        let select = format!("SELECT DISTINCT item_group FROM stock_item WHERE NOT {ON_SALE}");
+        for old in db::sql(select, []).fetch_column::<String>(&self.database.reader).await? {
+            let Some(new) = rename.applied_to(&old) else { continue };
+            let update = "UPDATE stock_item SET item_group = $1 WHERE item_group = $2";
+            db::sql(update, values![new, old]).execute(&self.database.writer).await?;
+        }
+        let margins = setup::margin_settings(&self.database.reader).await?;
+        let mut rules = margins.rules.clone();
+        rename.follow_rows(&mut rules, |rule| Some(&mut rule.group));
+        if rules != margins.rules {
+            self.put_margin_rules(rules, margins.is_vat_on_top).await?;
+        }
+        Ok(())
+    }
 }
 
 async fn remove_from_index(transaction: &DatabaseTransaction, changed: &[DatasetRow]) -> Result<(), DbErr> {
-    let codes = Vec::from_iter(changed.iter().map(|row| row.key.as_str()));
-    for (table, column) in [(ITEM.table, "code"), (BARCODE.table, "item")] {
+    let codes = |is_gone| Vec::from_iter(changed.iter().filter(|row| row.deleted == is_gone).map(|row| &*row.key));
+    let statements = [
+        // An item that is no longer sold keeps its name and its group, for its stock and its history.
+        ("UPDATE stock_item SET search = '', barcodes = '', deposit = NULL", "code", codes(true)),
+        ("DELETE FROM stock_item", "code", codes(false)),
+        ("DELETE FROM stock_barcode", "item", [codes(true), codes(false)].concat()),
+    ];
+    for (statement, column, codes) in statements {
         for codes in codes.chunks(KEYS_MAX) {
             let filter = in_keys(transaction, column, codes);
-            let text = format!("DELETE FROM {table} WHERE {}", filter.sql);
-            db::sql(text, filter.values).execute(transaction).await?;
+            db::sql(format!("{statement} WHERE {}", filter.sql), filter.values).execute(transaction).await?;
         }
     }
     Ok(())
@@ -84,7 +111,8 @@ async fn add_to_index(transaction: &DatabaseTransaction, changed: &[DatasetRow])
         for key in lookup_keys(&item) {
             barcodes.extend(values![code, key]);
         }
-        let search = fold(&format!("{code} {}", item.name));
+        // The space keeps it from being empty, whatever the name is made of.
+        let search = fold(&format!("{code} {}", item.name)) + " ";
         items.extend(values![code, item.name, search, item.group.unwrap_or_default(), item.barcodes.join("\n")]);
         items.extend(values![item.deposit.map(|deposit| deposit.0), item.variant_of]);
     }
@@ -113,7 +141,8 @@ pub(crate) async fn items(db: &dyn Executor, codes: Vec<&str>) -> Result<BTreeMa
 
 /// Returns the variants of a product in the order of their options, at most [`VARIANTS_MAX`] of them.
 pub(crate) async fn variants(db: &dyn Executor, product: &str) -> Result<Vec<Item>, DbErr> {
-    let select = format!("SELECT code FROM stock_item WHERE product = $1 ORDER BY code LIMIT {VARIANTS_MAX}");
+    let select =
+        format!("SELECT code FROM stock_item WHERE product = $1 AND {ON_SALE} ORDER BY code LIMIT {VARIANTS_MAX}");
     let codes: Vec<String> = db::sql(select, values![product.replace('\0', "")]).fetch_column(db).await?;
     let mut variants = Vec::from_iter(items(db, codes.iter().map(String::as_str).collect()).await?.into_values());
     sort_variants(&mut variants);
@@ -121,7 +150,7 @@ pub(crate) async fn variants(db: &dyn Executor, product: &str) -> Result<Vec<Ite
 }
 
 pub(crate) async fn has_variants(db: &dyn Executor) -> Result<bool, DbErr> {
-    let select = "SELECT product FROM stock_item WHERE product IS NOT NULL LIMIT 1";
+    let select = format!("SELECT product FROM stock_item WHERE product IS NOT NULL AND {ON_SALE} LIMIT 1");
     Ok(db::sql(select, []).fetch_value::<String>(db).await?.is_some())
 }
 
@@ -133,7 +162,7 @@ pub(crate) async fn deposits(db: &dyn Executor) -> Result<BTreeSet<String>, DbEr
 
 /// An item that is not in the catalogue is counted in pieces.
 pub(crate) async fn unit_of(db: &dyn Executor, code: &str) -> Result<Unit, DbErr> {
-    Ok(items(db, vec![code]).await?.get(code).map(|item| item.unit).unwrap_or_default())
+    Ok(with_archived(db, &[code]).await?.get(code).map(|item| item.unit).unwrap_or_default())
 }
 
 /// The rate of a supplier's line that names none. Of the taxes that a till adds, goods for resale are bought with only
@@ -156,8 +185,9 @@ pub(crate) struct IndexedItem {
 }
 
 pub(crate) async fn groups(db: &dyn Executor) -> Result<Vec<String>, DbErr> {
-    let text =
-        format!("SELECT DISTINCT item_group FROM stock_item WHERE item_group <> '' ORDER BY 1 LIMIT {GROUPS_MAX}");
+    let text = format!(
+        "SELECT DISTINCT item_group FROM stock_item WHERE item_group <> '' AND {ON_SALE} ORDER BY 1 LIMIT {GROUPS_MAX}"
+    );
     db::sql(text, Vec::new()).fetch_column(db).await
 }
 
@@ -178,8 +208,8 @@ pub(crate) async fn search_filter(db: &dyn Executor, today: NaiveDate, text: &st
 /// Returns an item of each product with variants that the filter on `stock_item i` finds.
 pub(crate) async fn search_products(db: &dyn Executor, filter: SqlFilter, limit: usize) -> Result<Vec<Item>, DbErr> {
     let text = format!(
-        "SELECT MIN(code) FROM stock_item i WHERE product IS NOT NULL AND {} GROUP BY product ORDER BY product \
-         LIMIT {limit}",
+        "SELECT MIN(code) FROM stock_item i WHERE product IS NOT NULL AND {ON_SALE} AND {} GROUP BY product \
+         ORDER BY product LIMIT {limit}",
         filter.sql
     );
     let samples: Vec<String> = db::sql(text, filter.values).fetch_column(db).await?;
@@ -188,8 +218,10 @@ pub(crate) async fn search_products(db: &dyn Executor, filter: SqlFilter, limit:
 
 /// The filter is on `stock_item i`.
 pub(crate) async fn search(db: &dyn Executor, filter: SqlFilter, limit: usize) -> Result<Vec<IndexedItem>, DbErr> {
-    let text =
-        format!("SELECT code, name, barcodes FROM stock_item i WHERE {} ORDER BY code LIMIT {limit}", filter.sql);
+    let text = format!(
+        "SELECT code, name, barcodes FROM stock_item i WHERE {ON_SALE} AND {} ORDER BY code LIMIT {limit}",
+        filter.sql
+    );
     db::sql(text, filter.values).fetch_rows(db).await
 }
 
@@ -198,6 +230,7 @@ pub(crate) async fn items_after(db: &dyn Executor, code: &str, limit: u64) -> Re
         .select_only()
         .columns([stock_item::Column::Code, stock_item::Column::Name, stock_item::Column::Barcodes])
         .filter(stock_item::Column::Code.gt(code))
+        .filter(stock_item::Column::Search.ne(""))
         .order_by_asc(stock_item::Column::Code)
         .limit(limit)
         .fetch_rows(db)
@@ -231,7 +264,7 @@ impl NamesByCode {
             let filter = in_keys(db, "product", codes);
             let text = format!("SELECT MIN(code) FROM stock_item WHERE {} GROUP BY product", filter.sql);
             let samples: Vec<String> = db::sql(text, filter.values).fetch_column(db).await?;
-            for variant in items(db, samples.iter().map(String::as_str).collect()).await?.into_values() {
+            for variant in with_archived(db, &Vec::from_iter(samples.iter().map(String::as_str))).await?.into_values() {
                 let name = variant.product_name().to_owned();
                 self.0.extend(variant.variant_of.map(|product| (product, name)));
             }
@@ -239,7 +272,7 @@ impl NamesByCode {
         Ok(())
     }
 
-    /// Empty if the item is not in the catalogue.
+    /// Empty if the item has never been in the catalogue.
     pub(crate) fn get(&self, code: &str) -> &str {
         self.0.get(code).map_or("", String::as_str)
     }

@@ -62,6 +62,7 @@ use domain::validation::ValidationError;
 use link::requests::Question;
 use program::events::EventPublisher;
 use program::feature::{NodeContext, Registration};
+use program::items::group_follower;
 use program::recovery::FeatureRecovery;
 use runtime::clock::{Clock, ClockGuard};
 use runtime::periodic_task::PeriodicTask;
@@ -116,6 +117,10 @@ pub fn register(context: &mut NodeContext, ports: StockPorts, follows: bool) -> 
             .child(PeriodicTask::spec("stock/sales", ROUND_PAUSE, ROUND_PAUSE, async move || follower.follow().await));
         let stock = backend.stock.clone();
         context.tree.child(ClockGuard::after_leaps("stock/leaps", async move |leap| stock.redate_after(leap).await));
+        let stock = backend.stock.clone();
+        let renames =
+            group_follower(context, "stock/groups", async move |rename| Ok(stock.follow_rename(rename).await?));
+        context.tree.child(renames);
     }
     Ok(Some(pages::at_office(backend).with_list(pages::SUPPLIER_AREA)))
 }

@@ -20,7 +20,7 @@ use runtime::actor::{Handle, Scope};
 use crate::counter::{device_error, document, fiscal};
 use crate::payment::saga::FiscalAttempt;
 use crate::sale::draft::ReceiptDraft;
-use crate::shift::operations::finish_operation;
+use crate::shift::fiscal_operation::finish_operation;
 use crate::storage::store::{self, TillChanges};
 use crate::till::Till;
 use crate::till_state::{read_error, refused};

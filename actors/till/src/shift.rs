@@ -2,6 +2,7 @@
 
 pub(crate) mod business_day;
 pub(crate) mod drawer;
+pub(crate) mod fiscal_operation;
 pub(crate) mod hold;
 pub(crate) mod licence;
 pub(crate) mod operations;

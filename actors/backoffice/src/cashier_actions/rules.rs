@@ -135,7 +135,7 @@ fn actions_of_paid(receipt: &Receipt) -> Vec<(LossAction, Money)> {
     actions
 }
 
-pub(super) struct ReceiptAction {
+pub(super) struct ActionOnReceipt {
     pub(super) action: LossAction,
     pub(super) amount: Money,
     pub(super) is_approved: bool,
@@ -155,7 +155,7 @@ fn is_approved(receipt: &Receipt, action: LossAction) -> bool {
 }
 
 /// Lists what the receipt itself tells. Whether a parked one was ever recalled is not among it.
-pub(super) fn of_receipt(receipt: &Receipt, kind: StoredReceiptKind) -> impl Iterator<Item = ReceiptAction> {
+pub(super) fn of_receipt(receipt: &Receipt, kind: StoredReceiptKind) -> impl Iterator<Item = ActionOnReceipt> {
     let actions = match kind {
         StoredReceiptKind::Sale | StoredReceiptKind::Return => actions_of_paid(receipt),
         StoredReceiptKind::Cancelled if !is_still_owed(receipt) => {
@@ -167,7 +167,7 @@ pub(super) fn of_receipt(receipt: &Receipt, kind: StoredReceiptKind) -> impl Ite
         StoredReceiptKind::Cancelled | StoredReceiptKind::Parked => Vec::new(),
     };
     let done = actions.into_iter().filter(|(_, amount)| amount.is_positive());
-    done.map(|(action, amount)| ReceiptAction { action, amount, is_approved: is_approved(receipt, action) })
+    done.map(|(action, amount)| ActionOnReceipt { action, amount, is_approved: is_approved(receipt, action) })
 }
 
 /// `kind` is the stored word of a movement that takes cash out.

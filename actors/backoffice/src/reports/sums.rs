@@ -7,8 +7,6 @@ use chrono::NaiveDate;
 use db::{Executor, QueryExt};
 use domain::item::TICKET_CODE;
 use futures_util::future::try_join_all;
-use link::datasets::read::by_keys;
-use messages::v1::catalogue::{ITEMS, Item};
 use program::staff::StaffMember;
 use sea_orm::sea_query::{Expr, Query, SelectStatement};
 use sea_orm::{Condition, DatabaseConnection, DatabaseTransaction, DbErr, ExprTrait, FromQueryResult};
@@ -363,7 +361,7 @@ async fn joined(
     while rest.peek().is_some() {
         let part = Vec::from_iter(rest.by_ref().take(ITEMS_AT_ONCE));
         let codes = Vec::from_iter(part.iter().map(|(code, _)| code.as_str()));
-        let mut known: BTreeMap<String, Item> = by_keys(database, ITEMS, codes).await?;
+        let mut known = program::items::with_archived(database, &codes).await?;
         for (code, mut sold) in part {
             let item = known.remove(&code);
             let key = match by {

@@ -58,7 +58,6 @@ async fn a_word_does_what_its_key_does() {
         ("<F3>46<Enter>", check.clone()),
         ("pc46<Enter>", check),
         ("79161234567<F4>", customer.clone()),
-        ("<F4>79161234567<Enter>", customer.clone()),
         ("карта 79161234567<Enter>", customer),
         ("<F5>210<Enter>брак<Enter>", percent_to_sum()),
         ("<F5>110<Enter>брак<Enter>", percent(Some(4), 1_000)),
@@ -87,6 +86,8 @@ async fn a_word_does_what_its_key_does() {
     ] {
         assert_eq!(Fingers::on(sale()).press(keys).await, [expected], "{keys}");
     }
+    let last = Fingers::on(sale()).press("<F4>79161234567<Enter>").await.pop();
+    assert_eq!(last, Some(TillCommand::Customer { number: "79161234567".into() }), "after the searches");
     let burn = |points: &str| TillCommand::Burn { points: Some(money(points)) };
     let account = CustomerAccount { points_max: money("174.30"), ..CustomerAccount::default() };
     let known = TillView { account: Some(Box::new(account)), ..sale() };

@@ -3,6 +3,7 @@
 //! Files, forms, pages and scripts are drawn from [`FIELDS`]. A new field is a line in [`Item`], [`Item::new`] and
 //! [`FIELDS`], and its limits in [`check`]; the head office enforces these, and every till may rely on them.
 
+pub mod group;
 mod pack;
 mod stored;
 pub mod variant;

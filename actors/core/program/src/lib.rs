@@ -12,6 +12,7 @@ pub mod hand_in;
 pub mod hq_location;
 pub mod http;
 pub mod idempotency;
+pub mod items;
 pub mod mail;
 mod memory;
 pub mod page_relay;

@@ -1,6 +1,7 @@
 //! The fields of receipt templates. A field without a value is an empty string.
 
 use devices::fiscal::is_test_storage;
+use domain::customer::is_id;
 use domain::fiscal_code::FiscalCode;
 use domain::money::Money;
 use domain::quantity::Quantity;
@@ -295,7 +296,12 @@ pub(crate) static FIELDS: &[(&str, TemplateField)] = &[
     ("total.currency", TemplateField::Receipt(|slip| slip.paper.with_currency(slip.l10n, slip.receipt.total))),
     ("vat", TemplateField::Receipt(|slip| slip.l10n.money_if_any(slip.receipt.vat.iter().map(|vat| vat.amount).sum()))),
     ("change", TemplateField::Receipt(|slip| slip.l10n.money_if_any(slip.receipt.change))),
-    ("customer", TemplateField::Receipt(|slip| slip.receipt.customer.as_deref().map(masked).unwrap_or_default())),
+    (
+        "customer",
+        TemplateField::Receipt(|slip| {
+            slip.receipt.customer.as_deref().filter(|it| !is_id(it)).map(masked).unwrap_or_default()
+        }),
+    ),
     ("order", TemplateField::Receipt(|slip| of_order(slip, |order| order.number.clone()))),
     ("order.deposit", TemplateField::Receipt(|slip| of_order(slip, |order| slip.l10n.money_if_any(order.deposit)))),
     ("order.balance", TemplateField::Receipt(|slip| of_order(slip, |order| slip.l10n.money_if_any(order.balance)))),

@@ -7,6 +7,7 @@ use actix_web::HttpRequest;
 use actix_web::web::{Path, Payload, Query};
 use domain::ids::ItemCode;
 use domain::item::FIELDS;
+use domain::item::group::GroupRename;
 use link::datasets::read::items_with_barcode;
 use messages::v1::catalogue::{BarcodeRule, Item};
 use schemars::JsonSchema;
@@ -42,6 +43,7 @@ pub(super) fn routes() -> impl Iterator<Item = GuardedRoute> {
         get(ITEMS, view, items, "Items by code, a page at a time, or all as a file.")
             .documented(|operation| operation.table_files())
             .for_stores(),
+        post("/api/v1/item-groups/rename", change, rename_group, "Rename a group of items, or merge it into another."),
         post(ITEMS, change, put_items, "Add or replace items: all of them or none.")
             .documented(|operation| operation.body::<Vec<Item>>()),
         get(ITEM, view, item, "One item.").for_stores(),
@@ -162,7 +164,16 @@ async fn remove_item(
     code: Path<String>,
     _: NoQuery,
 ) -> JsonResult<PublishSummary> {
+    super::archive::require_no_deposit(&page, &[&code]).await?;
     published(&page, RowEdit::RemoveItem(ItemCode(code.into_inner()))).await
+}
+
+async fn rename_group(
+    page: Page<ChangeCatalogue, CatalogueState>,
+    _: NoQuery,
+    Json(rename): Json<GroupRename>,
+) -> JsonResult<PublishSummary> {
+    published(&page, RowEdit::RenameGroup(rename)).await
 }
 
 async fn put_picture(

@@ -1,4 +1,4 @@
-//! Changes the prices or the group of many items, or removes them. Only what was previewed can be applied.
+//! Changes the prices or the group of many items, or archives them. Only what was previewed can be applied.
 
 mod change;
 
@@ -15,7 +15,7 @@ use sha2::{Digest, Sha256};
 use web::address::with_query;
 use web::body::FormBody;
 use web::bulk::BulkActions;
-use web::contributions::{PageTopic, gather};
+use web::contributions::{ChangingGoods, PageTopic, gather};
 use web::forms::lenient::{Lenient, Repeated};
 use web::forms::picker::GROUP_OPTIONS;
 use web::forms::{ACTION, Field, FieldKind, Form, button, choice, explain, texts};
@@ -27,7 +27,7 @@ use web::table::{Cell, Table, TableOf};
 use web::texts::Localizer;
 
 use self::change::{BulkChange, PriceMode};
-use super::{CatalogueState, catalogue, failed, item_tabs, prices_in_force};
+use super::{CatalogueState, archive, catalogue, failed, groups, item_tabs, prices_in_force};
 use crate::item_index::{ItemOrder, ItemSelection};
 use crate::publisher::edits::RowEdit;
 use crate::requests::ROWS_MAX;
@@ -108,17 +108,27 @@ pub(super) fn actions(l10n: &Localizer, filter: &[(&str, &str)]) -> BulkActions 
     }
 }
 
+pub(super) fn archive_address(item: &Item) -> String {
+    with_query(PATH, [(ACTION, BulkKind::Remove.name()), ("pick", &item.code.0)])
+}
+
 /// Returns the address of the action's first step for a whole group.
 pub(super) fn group_address(kind: BulkKind, group: &str) -> String {
     with_query(PATH, [(ACTION, kind.name()), ("all", "true"), ("group", group)])
 }
 
-pub(super) async fn page(page: BulkPage, Query(form): Query<Lenient<BulkForm>>) -> HttpResult {
+pub(super) async fn page(page: BulkPage, Query(mut form): Query<Lenient<BulkForm>>) -> HttpResult {
+    if form.kind == BulkKind::Group {
+        form.value.target = groups::usual_spelling(&page, &form.target).await?;
+    }
     preview(&page, &form, None).await
 }
 
 async fn preview(page: &BulkPage, form: &Lenient<BulkForm>, refusal: Option<HttpError>) -> HttpResult {
     let before = selected_items(page, form).await?;
+    if let Err(refusal) = check_removal(page, form, &before).await {
+        return render(page, form, &BulkPlan { before, after: None }, Some(refusal)).await;
+    }
     match changed_items(&page.l10n, form, &before) {
         Ok(after) => render(page, form, &BulkPlan { before, after }, refusal).await,
         Err(refusal) => render(page, form, &BulkPlan { before, after: None }, Some(refusal)).await,
@@ -129,7 +139,7 @@ pub(super) async fn submit(page: BulkPage, FormBody(form): FormBody<Lenient<Bulk
     let before = selected_items(&page, &form).await?;
     let plan = BulkPlan { after: changed_items(&page.l10n, &form, &before).unwrap_or_default(), before };
     let outdated = HttpError::conflict(page.tr("bulk-outdated"));
-    if form.previewed != plan.fingerprint() {
+    if form.previewed != plan.fingerprint() || check_removal(&page, &form, &plan.before).await.is_err() {
         return preview(&page, &form, Some(outdated)).await;
     }
 
@@ -162,6 +172,11 @@ pub(super) async fn submit(page: BulkPage, FormBody(form): FormBody<Lenient<Bulk
             ("undo", last_id),
         ],
     )))
+}
+
+async fn check_removal(page: &BulkPage, form: &BulkForm, items: &[Item]) -> Result<(), HttpError> {
+    let leaving = items.iter().filter(|_| form.kind == BulkKind::Remove).map(|item| item.code.0.as_str());
+    archive::require_no_deposit(page, &Vec::from_iter(leaving)).await
 }
 
 async fn selected_items(page: &BulkPage, form: &Lenient<BulkForm>) -> Result<Vec<Item>, HttpError> {
@@ -253,6 +268,11 @@ async fn render(page: &BulkPage, form: &Lenient<BulkForm>, plan: &BulkPlan, refu
     let mut layout = PageLayout { flash, sections: vec![entry, preview], ..PageLayout::default() };
     if let Some(moved) = plan.after.iter().flatten().next().filter(|_| form.kind == BulkKind::Group) {
         let topic = PageTopic::Regrouping { items: plan.before.clone(), group: moved.group.clone() };
+        layout = layout.joined(gather(&page.site, &page.principal, topic).await);
+    }
+    if form.kind == BulkKind::Remove {
+        let items = plan.before.iter().map(|item| (item.code.0.clone(), item.clone())).collect();
+        let topic = PageTopic::Uses(ChangingGoods { items, ..ChangingGoods::default() });
         layout = layout.joined(gather(&page.site, &page.principal, topic).await);
     }
     page.render_sheet(&title, catalogue::PATH, &layout)

@@ -171,6 +171,7 @@ pub(super) async fn page(page: ListPage, query: Query<Lenient<CatalogueQuery>>) 
     for (label, format) in [("export-csv", "csv"), ("export-xlsx", "xlsx")] {
         section.links.push((l10n.tr(label), format!("{PATH}/export?format={format}")));
     }
+    section.links.push((l10n.tr("archive-title"), super::archive::PATH.to_owned()));
     layout.sections.push(section);
     if may_change {
         layout.actions = vec![import, PageLink::new(l10n.tr("item-add"), items::PATH)];

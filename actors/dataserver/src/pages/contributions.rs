@@ -1,23 +1,25 @@
-//! Adds items to the search, and items and cashiers to a new business's checklist.
+//! Adds items to the search, settings to the uses of goods, and items and cashiers to a new business's checklist.
 
 use std::rc::Rc;
 
 use domain::search::SearchText;
 use sea_orm::DbErr;
 use web::address::with_query;
-use web::components::{PageLink, Panel, PanelRow};
-use web::contributions::{ChecklistStep, Contribution, ContributionResult, PageTopic, SEARCH_HITS_MAX};
+use web::components::{PageLink, Panel, PanelRow, dotted};
+use web::contributions::{ChangingGoods, ChecklistStep, Contribution, ContributionResult, PageTopic, SEARCH_HITS_MAX};
 use web::page::Page;
 use web::rights::{ChangeCatalogue, ViewCatalogue};
 
 use super::{CatalogueState, catalogue, failed, people, pictures, prices_in_force};
 use crate::browse;
 use crate::item_index::{ItemOrder, ItemSelection};
+use crate::sections::goods::GoodsSection;
 
 pub(super) async fn contribute(page: Page<(), CatalogueState>, topic: Rc<PageTopic>) -> ContributionResult {
     match &*topic {
         PageTopic::Search(text) if page.may(ViewCatalogue) => matching_items(&page, text).await.map_err(failed),
         PageTopic::Home(_) if page.may(ChangeCatalogue) => checklist(&page).await.map_err(failed),
+        PageTopic::Uses(goods) => settings_that_name(&page, goods).await.map_err(failed),
         _ => Ok(Contribution::default()),
     }
 }
@@ -53,6 +55,17 @@ async fn matching_items(page: &Page<(), CatalogueState>, text: &SearchText) -> R
         rows: items.chain(groups).collect(),
         ..Panel::default()
     }]))
+}
+
+async fn settings_that_name(page: &Page<(), CatalogueState>, goods: &ChangingGoods) -> Result<Contribution, DbErr> {
+    let directory = page.site.directory();
+    let link = |GoodsSection { name, store, .. }: &GoodsSection| {
+        let label = dotted(&[&page.tr(&format!("section-{}", name.replace('_', "-"))), directory.store_name(store)]);
+        PageLink::new(label, with_query(&format!("/tills/settings/{name}"), [("store", store.as_str())]))
+    };
+    let sections = GoodsSection::read_all(&page.reader).await?;
+    let uses = sections.iter().filter(|section| section.names(goods)).map(link).collect();
+    Ok(Contribution::of_uses(page.tr("settings-menu"), "sliders", uses))
 }
 
 async fn checklist(page: &Page<(), CatalogueState>) -> Result<Contribution, DbErr> {

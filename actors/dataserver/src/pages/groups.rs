@@ -2,17 +2,18 @@
 
 use actix_web::web::Query;
 use domain::search::{SearchText, sort_key};
+use domain::text::is_same_name;
 use serde::Deserialize;
 use web::forms::lenient::Lenient;
 use web::forms::{Field, FieldKind, Form};
-use web::http_error::HttpResult;
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{PageLayout, Section};
 use web::rights::{ChangeCatalogue, ViewCatalogue};
 use web::table::{Cell, TableOf};
 
 use super::bulk::{self, BulkKind};
-use super::{CatalogueState, catalogue, failed};
+use super::{CatalogueState, catalogue, failed, group_rename};
 
 pub(super) const PATH: &str = "/catalogue/groups";
 const ROWS_SHOWN: usize = 500;
@@ -36,6 +37,9 @@ pub(super) async fn page(page: Page<ViewCatalogue, CatalogueState>, query: Query
         table = table.text(page.tr("fact-price"), |group| {
             Cell::link(page.tr("bulk-prices"), bulk::group_address(BulkKind::Prices, &group.name))
         });
+        table = table.text(page.tr("item-name"), |group| {
+            Cell::link(page.tr("group-rename"), group_rename::address(&group.name))
+        });
     }
 
     let mut section = Section::of(table.or(page.tr("groups-none")));
@@ -45,4 +49,12 @@ pub(super) async fn page(page: Page<ViewCatalogue, CatalogueState>, query: Query
     let name = Field::new("name", page.tr("item-name"), FieldKind::Search).optional().with(&query.name);
     section.filter = Some(Form::get(PATH, vec![name], page.tr("search")));
     page.render_sheet(&title, PATH, &PageLayout { sections: vec![section], ..PageLayout::default() })
+}
+
+/// Returns the spelling that a typed group has already, so that "drinks" does not appear beside "Drinks".
+pub(super) async fn usual_spelling(state: &CatalogueState, typed: &str) -> Result<String, HttpError> {
+    let groups = state.index.groups().await.map_err(failed)?;
+    let is_exact = groups.iter().any(|group| group.name == typed);
+    let known = groups.into_iter().find(|group| !is_exact && is_same_name(&group.name, typed));
+    Ok(known.map_or_else(|| typed.to_owned(), |group| group.name))
 }

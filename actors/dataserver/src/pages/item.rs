@@ -12,12 +12,12 @@ use web::contributions::{ItemTopic, PageTopic, gather};
 use web::forms::lenient::Lenient;
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::page_layout::PageLayout;
+use web::page_layout::{PageLayout, Section};
 use web::rights::{ChangeCatalogue, ViewCatalogue};
 use web::texts::Localizer;
 
 use super::catalogue::{PATH, class_text, removed_class_text};
-use super::{CatalogueState, failed, items, pictures, prices_in_force, products};
+use super::{CatalogueState, archive, bulk, failed, items, pictures, prices_in_force, products};
 use crate::browse;
 use crate::tax_classes::TaxClasses;
 
@@ -40,6 +40,8 @@ pub(super) async fn page(
 ) -> HttpResult {
     let l10n = &page.l10n;
     let found = browse::item(&page.reader, &code).await.map_err(failed)?;
+    let archived = archive::read(&page.reader, &code).await.map_err(failed)?.filter(|_| found.is_none());
+    let found = found.or_else(|| archived.as_ref().map(|archived| archived.item.clone()));
     let mut priced = prices_in_force::read(&page, found.into_iter().collect()).await.map_err(failed)?;
     let priced = priced.pop().ok_or_else(|| HttpError::not_found(page.tr("item-unknown")))?;
     let classes = TaxClasses::read(&page.reader).await.map_err(failed)?;
@@ -57,7 +59,14 @@ pub(super) async fn page(
     if let Some(product) = &priced.item.variant_of {
         layout.actions.push(PageLink::new(l10n.tr("product-all-variants"), products::address(product)));
     }
-    if page.may(ChangeCatalogue) {
+    if let Some(archived) = archived {
+        layout.figures.clear();
+        let day = ("day", l10n.day(archived.archived_on).into());
+        let mut state = Section::new(l10n.tr("archive-state")).note(l10n.tr_with("archive-since", [day]));
+        state.filter = page.may(ChangeCatalogue).then(|| archive::restore_form(l10n, &archived.item));
+        layout.sections.push(state);
+    } else if page.may(ChangeCatalogue) {
+        layout.actions.push(PageLink::new(l10n.tr("item-remove"), bulk::archive_address(&priced.item)));
         layout.actions.push(PageLink::new(l10n.tr("item-change"), with_query(items::PATH, [("code", code.as_str())])));
     }
 

@@ -1,4 +1,4 @@
-//! The form for adding, editing and removing one item.
+//! The form for adding and editing one item.
 
 use actix_web::web::Query;
 use domain::barcode::is_gtin_length;
@@ -6,13 +6,16 @@ use domain::ids::ItemCode;
 use domain::item::variant::{VariantOption, read_tags};
 use domain::item::{FIELDS, Item, ItemField, ItemFieldKind, read_pack};
 use domain::quantity::Unit;
-use messages::v1::catalogue::ITEMS;
+use link::datasets::read::count;
+use messages::v1::catalogue::{ARCHIVED_ITEMS, ITEMS};
+use sea_orm::DbErr;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
+use uuid::Uuid;
 use web::address::with_query;
 use web::body::FormBody;
 use web::components::PageLink;
-use web::contributions::SEARCH_HITS_MAX;
+use web::contributions::{ChangingGoods, PageTopic, SEARCH_HITS_MAX, gather};
 use web::forms::lenient::{self, EditAction, Lenient, parsed};
 use web::forms::picker::{GROUP_OPTIONS, ITEM_OPTIONS, PRODUCT_OPTIONS};
 use web::forms::{self, Field, FieldKind, FormData, choice};
@@ -22,9 +25,9 @@ use web::page_layout::redirect;
 use web::rights::ChangeCatalogue;
 use web::texts::Localizer;
 
-use super::edit::{self, EditForm, HiddenInput, RemoveButton};
+use super::edit::{self, EditForm, HiddenInput};
 use super::options::BRAND_OPTIONS;
-use super::{CatalogueState, catalogue, failed, prices_in_force};
+use super::{CatalogueState, archive, catalogue, failed, groups, prices_in_force};
 use crate::invalid::label;
 use crate::item_index::{ItemOrder, ItemSelection};
 use crate::publisher::edits::{RowEdit, RowVersion};
@@ -32,6 +35,9 @@ use crate::tax_classes::TaxClasses;
 use crate::{browse, import, rules};
 
 pub const PATH: &str = "/catalogue/edit";
+/// It is above the numbers that scales and fruit have.
+const FIRST_MADE_CODE: u64 = 100_001;
+const MADE_CODE_TRIES: usize = 100;
 
 /// The classes with their taxes. An item keeps a class that was removed until somebody chooses another.
 fn class_choices(l10n: &Localizer, classes: &TaxClasses, stored: Option<&Item>) -> FieldKind {
@@ -57,7 +63,7 @@ pub(super) fn fields(l10n: &Localizer, is_new: bool, classes: &TaxClasses, store
 
     let mut inputs = Vec::new();
     for field in ordered {
-        let is_required = field.needed && !(has_classes && field.kind == ItemFieldKind::Vat);
+        let is_required = field.needed && field.name != "code" && !(has_classes && field.kind == ItemFieldKind::Vat);
         for &name in field.columns() {
             let kind = input_kind(l10n, field.kind, classes, stored);
             let input = edit::field(l10n, "item", name, kind).fixed(name == "code" && !is_new);
@@ -231,8 +237,7 @@ async fn render(
         hidden: HiddenInput { name: "is_new", value: is_new.to_string() },
         fields: forms::render(l10n, "item", &fields(l10n, is_new, &classes, stored.as_ref()), form_data, refusal)?,
         may_change: true,
-        remove: (!is_new)
-            .then(|| RemoveButton { label: l10n.tr("item-remove"), confirmation: l10n.tr("item-remove-sure") }),
+        remove: None,
         back: PageLink::new(l10n.tr("catalogue-back"), catalogue::PATH),
     };
     edit::respond(page, &title, catalogue::PATH, &body, refusal)
@@ -275,9 +280,34 @@ pub(super) fn price_question(l10n: &Localizer, old: Option<&Item>, new: &Item) -
     Some(l10n.tr_with("edit-price-jump", [("old", l10n.money(old.price).into()), price]))
 }
 
+/// Stock keeps its number when the unit changes, so 40 lb would become 40 pieces.
+async fn unit_question(page: &ItemPage, old: Option<&Item>, new: &Item) -> Option<String> {
+    let old = old.filter(|old| old.unit != new.unit)?;
+    let goods = ChangingGoods { items: [(old.code.0.clone(), old.clone())].into(), ..ChangingGoods::default() };
+    let stock = gather(&page.site, &page.principal, PageTopic::Uses(goods)).await.figures.into_iter().next()?;
+    Some(page.l10n.tr_with("edit-unit-has-stock", [("stock", stock.value.into())]))
+}
+
+/// Makes a number that no item has had, and that a cashier would not key for another.
+async fn free_code(page: &ItemPage) -> Result<String, DbErr> {
+    let known = count(&page.reader, ITEMS).await? + count(&page.reader, ARCHIVED_ITEMS).await?;
+    for number in (FIRST_MADE_CODE + known..).take(MADE_CODE_TRIES) {
+        let code = number.to_string();
+        let selection = ItemSelection { text: code.clone(), ..ItemSelection::default() };
+        let is_found = page.index.find(selection, ItemOrder::BY_NAME, 0..1).await?.total > 0;
+        if !is_found && archive::read(&page.reader, &code).await?.is_none() {
+            return Ok(code);
+        }
+    }
+    Ok(Uuid::now_v7().simple().to_string())
+}
+
 async fn change(page: &ItemPage, query: &ItemQuery, sent: &mut Lenient<ItemForm>) -> HttpResult {
     let l10n = &page.l10n;
     let is_new = sent.is_new();
+    if is_new && sent.code.is_empty() {
+        sent.value.code = free_code(page).await.map_err(failed)?;
+    }
     let code = ItemCode(sent.code.clone());
     let version = RowVersion::read(&page.reader, ITEMS, &code.0).await.map_err(failed)?;
     let stored = browse::item(&page.reader, &code.0).await.map_err(failed)?;
@@ -288,21 +318,31 @@ async fn change(page: &ItemPage, query: &ItemQuery, sent: &mut Lenient<ItemForm>
         let reason = l10n.tr_with("item-there-already", [("code", code.0.into())]);
         return Err(HttpError::about_field("code", &reason));
     }
+    // A new item would inherit the stock and the sales of the archived one.
+    if is_new && let Some(archived) = archive::read(&page.reader, &code.0).await.map_err(failed)? {
+        let reason = l10n.tr_with("item-code-archived", [("name", archived.item.name.into())]);
+        return Err(HttpError::about_field("code", &reason));
+    }
     edit::require_fresh(l10n, &fields, stored.as_ref().map(to_form).as_ref(), &mut sent.pairs)?;
     if sent.action == EditAction::Remove {
+        archive::require_no_deposit(page, &[&code.0]).await?;
         page.change.edit(l10n, &page.principal, Some(version), RowEdit::RemoveItem(code)).await?;
         return Ok(redirect(catalogue::PATH));
     }
 
-    let form = forms::read(l10n, &fields, &sent.pairs)?;
-    let item = from_form(l10n, form)?;
+    let mut form = forms::read(l10n, &fields, &sent.pairs)?;
+    form.insert("code".to_owned(), code.0.into());
+    let mut item = from_form(l10n, form)?;
+    if let Some(group) = &mut item.group {
+        *group = groups::usual_spelling(page, group).await?;
+    }
     // Nobody is asked to confirm what would then be refused.
     rules::check_item(&item).map_err(|invalid| invalid.refusal(l10n))?;
     let price = item.price.to_string();
-    if sent.confirmed_price != price
-        && let Some(question) = price_question(l10n, stored.as_ref(), &item)
-    {
-        return render(page, query, is_new, &sent.pairs, Some(&HttpError::conflict(question)), Some(price)).await;
+    let questions = [price_question(l10n, stored.as_ref(), &item), unit_question(page, stored.as_ref(), &item).await];
+    let questions = Vec::from_iter(questions.into_iter().flatten()).join(" ");
+    if sent.confirmed_price != price && !questions.is_empty() {
+        return render(page, query, is_new, &sent.pairs, Some(&HttpError::conflict(questions)), Some(price)).await;
     }
 
     let twin = other_with_new_barcode(page, stored.as_ref(), &item).await?.unwrap_or_default();

@@ -171,10 +171,14 @@ impl Handle<WriteBlock> for CataloguePublisher {
             }
         };
 
-        // Those whom an undone import takes away again were a mistake, and never worked here.
-        if id.dataset == OPERATORS && !matches!(direction, EditDirection::Undo) {
+        // What an undone import takes away again was a mistake, and has no history here.
+        if !matches!(direction, EditDirection::Undo) {
             let leaving = Vec::from_iter(edits.iter().filter(|edit| edit.after.is_none()).map(|edit| edit.key.clone()));
-            super::former_operators::keep(&transaction, &self.ports.clock, &leaving, None).await?;
+            match id.dataset {
+                OPERATORS => super::former_operators::keep(&transaction, &self.ports.clock, &leaving, None).await?,
+                ITEMS => super::archive::keep(&transaction, &self.ports.clock, &leaving).await?,
+                _ => {}
+            }
         }
         let written = write_edits(&transaction, id.dataset, edits).await?;
         // The entry with their count has the name of the file.

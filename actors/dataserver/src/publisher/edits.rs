@@ -2,6 +2,7 @@
 
 use actix::Message;
 use domain::ids::{ItemCode, OperatorNumber};
+use domain::item::group::GroupRename;
 use link::datasets::encoded;
 use messages::v1::catalogue::{BARCODE_RULES, BarcodeRule, ITEM_PICTURES, Item};
 use runtime::actor::{Handle, Scope};
@@ -46,6 +47,7 @@ pub enum RowEdit {
         after: Vec<Item>,
     },
     RemoveItems(Vec<ItemCode>),
+    RenameGroup(GroupRename),
     PutPicture {
         code: ItemCode,
         picture: ItemPicture,
@@ -100,6 +102,7 @@ impl Handle<EditRow> for CataloguePublisher {
                 self.handle(PutItems { items: after }, scope).await
             }
             RowEdit::RemoveItems(codes) => self.handle(RemoveItems { codes }, scope).await,
+            RowEdit::RenameGroup(rename) => self.rename_group(&rename).await,
             RowEdit::PutPicture { code, picture } => {
                 self.publish(ITEM_PICTURES, DatasetChange::Put(vec![(code.0, picture.0)])).await
             }

@@ -20,6 +20,7 @@ pub(super) async fn contribute(page: OrdersPage, topic: Rc<PageTopic>) -> Contri
     let answer = match &*topic {
         PageTopic::Search(text) if page.may(ViewOrders) && !text.is_empty() => for_search(&page, text.as_str()).await,
         PageTopic::Customer { numbers, .. } if page.may(ViewOrders) => for_customer(&page, numbers).await,
+        PageTopic::Uses(goods) if page.may(ViewOrders) => waiting_for(&page, goods).await,
         PageTopic::Inbox if page.may(ViewOrders) => for_inbox(&page).await,
         _ => Ok(Contribution::default()),
     };
@@ -45,6 +46,18 @@ async fn for_customer(page: &OrdersPage, numbers: &[String]) -> Result<Contribut
     let rows = Vec::from_iter(orders.into_iter().map(|order| order_row(page, order)));
     let panel = (!rows.is_empty()).then(|| Panel { title: page.tr("menu-orders"), rows, ..Panel::default() });
     Ok(Contribution::of_panels(Vec::from_iter(panel)))
+}
+
+async fn waiting_for(page: &OrdersPage, goods: &web::contributions::ChangingGoods) -> Result<Contribution, DbErr> {
+    let reader = &page.database.reader;
+    let mut links = Vec::new();
+    for id in crate::reservations::orders_with(reader, |item| goods.items.contains_key(item)).await? {
+        let order = records::get(reader, id).await?.filter(|it| page.principal.stores.has(it.terms.store.as_str()));
+        links.extend(
+            order.map(|order| PageLink::new(dotted(&[&order.number, &order.terms.customer.name]), address(id))),
+        );
+    }
+    Ok(Contribution::of_uses(page.tr("menu-orders"), "basket", links))
 }
 
 async fn for_search(page: &OrdersPage, text: &str) -> Result<Contribution, DbErr> {

@@ -15,7 +15,7 @@ use sheets::excerpt;
 use uuid::Uuid;
 use web::body::FormBody;
 use web::forms::lenient::{Lenient, filled_rows};
-use web::forms::picker::ITEM_OPTIONS;
+use web::forms::picker::{CUSTOMER_OPTIONS, ITEM_OPTIONS};
 use web::forms::{Field, FieldKind, Form, button, choice};
 use web::http_error::HttpResult;
 use web::page::Page;
@@ -46,6 +46,8 @@ pub(super) struct CustomerOrderForm {
     pub(super) revision: String,
     kind: String,
     store: String,
+    /// The picker sends all numbers of a customer, and each of them finds the record.
+    customer: String,
     name: String,
     phone: String,
     email: String,
@@ -105,7 +107,7 @@ impl CustomerOrderForm {
             kind: CustomerOrderKind::ALL.into_iter().find(|kind| kind_word(*kind) == self.kind).unwrap_or_default(),
             store: self.store.clone(),
             customer: OrderCustomer {
-                id: String::new(),
+                id: self.customer.rsplit(", ").next().unwrap_or_default().to_owned(),
                 name: self.name.clone(),
                 phone: self.phone.clone(),
                 email: self.email.clone(),
@@ -135,7 +137,12 @@ fn fields(page: &OrdersPage, store: &str) -> Vec<Field> {
     }
     fields.extend([
         optional_field(l10n, "due", FieldKind::Day).help(l10n.tr("help-due")),
-        required("name", FieldKind::Text).heading(label(l10n, "customer")),
+        Field::new("customer", l10n.tr("order-known-customer"), FieldKind::Text)
+            .optional()
+            .suggests(CUSTOMER_OPTIONS)
+            .help(l10n.tr("help-known-customer"))
+            .heading(label(l10n, "customer")),
+        text("name"),
         text("phone"),
         text("email"),
         required("lines", FieldKind::Rows(columns.into()))

@@ -2,7 +2,7 @@
 tab-import = Import
 import-title = Import of customers and cards
 import-file = File
-import-note = CSV or Excel with a column of cards, phones or gift cards. It may also have name, birthday, points, prepaid money and credit limit. You see a preview before anything changes.
+import-note = CSV or Excel with a column of cards, phones, email addresses or gift cards. It may also have name, company, address, birthday, points, prepaid money and credit limit. You see a preview before anything changes.
 import-again = Preview again
 import-apply = Import
 import-programme-title = Programme of points
@@ -51,6 +51,7 @@ import-sum-ignored = Not imported, since the customers are known: { $amount }.
 import-note-opening-points = Opening points
 import-note-balances-ignored = Existing customers whose balance stays as it is
 import-note-balance-unread = This column may hold points or money, and is not read until you say which
+import-note-contact-unread = These cells are left out, because they are too long or are no email address or consent (row: column)
 import-note-money-blocked = Opening money on blocked cards and accounts, which cannot be spent until they are unblocked
 import-note-money-expired = Opening money on expired gift cards, which is written off at once
 import-note-other-points = The file's total of points is not the sum of its rows

@@ -234,6 +234,9 @@ fn merged<'r>(
             cards.push(Card::new(number.clone()));
             continue;
         };
+        if shares_phone(entry, known, number) {
+            continue;
+        }
         let fits = old.get_or_insert(known).owner == known.owner && known.is_gift_card() == entry.is_gift_card;
         require!(fits, "", "refused-number-taken", number = number, customer = known.owner);
     }
@@ -268,6 +271,15 @@ fn merged<'r>(
         _ => {}
     }
     Ok((old, new))
+}
+
+/// Tells whether the row is somebody else at the phone of `known`: they have another first name and their own email.
+fn shares_phone(entry: &CustomerEntry, known: &Customer, number: &str) -> bool {
+    let first_name = |name: &str| name.split_whitespace().next().map(fold);
+    let names = entry.name.as_deref().and_then(first_name).zip(first_name(&known.name));
+    let has_own_email = |contact: &Contact| !entry.email().is_empty() && !contact.has_email(entry.email());
+    names.is_some_and(|(new, old)| new != old)
+        && known.contact.as_ref().is_some_and(|contact| contact.phone(number).is_some() && has_own_email(contact))
 }
 
 /// A row whose numbers are all new means a known customer only if the name agrees too.

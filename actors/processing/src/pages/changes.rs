@@ -203,7 +203,8 @@ pub(super) fn wallet_forms(l10n: &Localizer, view: &CustomerView, path: &str) ->
     let form = |title, buttons| Form::post(l10n.tr(title), path, buttons);
     let field = |name, label, kind| field(l10n, name, label, kind);
     let mut forms = vec![limit_form(l10n, view.notation, &view.customer, path)];
-    let other = || field("number", "field-other", FieldKind::Text).suggests(CUSTOMER_OPTIONS);
+    let other =
+        || field("number", "field-other", FieldKind::Text).suggests(CUSTOMER_OPTIONS).help(l10n.tr("field-other-help"));
     if !view.wallets.is_empty() {
         let wallet_field = view.wallet_field(l10n);
         let operation = || operation_text(new_operation());
@@ -343,7 +344,11 @@ pub(super) fn apply(
             let other = other_customer(root, sent)?;
             root.merge_customers(other, owner, now)?;
         }
-        CustomerAction::Unmerge => root.unmerge(sent.merge.parse().map_err(|_| PeopleError::NoMerge)?, now)?,
+        CustomerAction::Unmerge => {
+            let merge = sent.merge.parse().map_err(|_| PeopleError::NoMerge)?;
+            root.recall_merged(merge)?;
+            root.unmerge(merge, now)?;
+        }
         CustomerAction::Adjust | CustomerAction::Transfer | CustomerAction::PayDebt => {
             return move_amount(root, notation, owner, sent, by, now);
         }
@@ -397,7 +402,11 @@ fn save_details(
 
 /// A picked customer brings all their numbers.
 fn other_customer(root: &Root, sent: &CustomerForm) -> Result<u64, PeopleError> {
-    root.owner_of(&sent.number).or_else(|_| root.owner_of(sent.number.split(", ").next().unwrap_or_default()))
+    let mut by_email = root.with_email(&sent.number);
+    match (by_email.next(), by_email.next()) {
+        (Some(only), None) => Ok(only.owner),
+        _ => root.owner_of(&sent.number).or_else(|_| root.owner_of(sent.number.split(", ").next().unwrap_or_default())),
+    }
 }
 
 /// Tells whether the form has booked a payment on a day up to `closed_until`.

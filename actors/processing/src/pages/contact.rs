@@ -2,7 +2,8 @@
 
 use domain::customer::Contact;
 use messages::v1::business::Directory;
-use web::forms::{Field, FieldKind, FormData, choice, text};
+use serde::Deserialize;
+use web::forms::{Field, FieldKind, FormData, choice, lenient};
 use web::page_layout::Section;
 use web::texts::Localizer;
 
@@ -37,18 +38,22 @@ pub(super) fn further_fields(l10n: &Localizer, directory: &Directory, contact: &
     fields
 }
 
+#[derive(Deserialize)]
+struct ContactForm {
+    phone: String,
+    email: String,
+    company: String,
+    address: String,
+    note: String,
+    wants_offers: String,
+    price_list: String,
+}
+
 pub(super) fn read(sent: &FormData) -> Contact {
-    let typed = |name| text(sent, name).trim().to_owned();
-    let phones = text(sent, "phone").split([';', ',']).map(str::trim).filter(|number| !number.is_empty());
-    Contact {
-        phones: phones.map(str::to_owned).collect(),
-        email: typed("email"),
-        company: typed("company"),
-        address: typed("address"),
-        note: typed("note"),
-        wants_offers: typed("wants_offers") == "true",
-        price_list: typed("price_list"),
-    }
+    let ContactForm { phone, email, company, address, note, wants_offers, price_list } = lenient::read(sent);
+    let phones = phone.split([';', ',']).map(str::trim).filter(|number| !number.is_empty());
+    let phones = phones.map(str::to_owned).collect();
+    Contact { phones, email, company, address, note, wants_offers: wants_offers == "true", price_list }
 }
 
 /// Lists what is known, without rows that would say "none".

@@ -84,6 +84,7 @@ impl LocalizedReason for PeopleError {
             PeopleError::Erased(_) => l10n.tr("refused-erased"),
             PeopleError::WithItself => l10n.tr("refused-merge-with-itself"),
             PeopleError::NoMerge => l10n.tr("refused-no-merge"),
+            PeopleError::AtStores => l10n.tr("refused-merge-at-stores"),
             PeopleError::TooLate => l10n.tr_with("refused-merge-too-late", [("days", UNMERGE_DAYS.into())]),
             PeopleError::Recovering => l10n.tr("refused-recovering"),
         }

@@ -5,13 +5,13 @@ use std::rc::Rc;
 
 use domain::item::Item;
 use domain::prices::PriceDocument;
-use domain::promotion::{BasketLine, LineFacts, Promotion};
+use domain::promotion::{BasketLine, LineFacts, Promotion, PromotionGoods};
 use domain::quantity::Quantity;
 use domain::search::SearchText;
 use web::components::{PageLink, Panel, PanelRow, StatusBadge, StatusTone, dotted};
 use web::contributions::{
-    Contribution, ContributionResult, ItemSubset, ItemTab, ItemTopic, PANEL_ROWS_MAX, PageTopic, PriceInForce,
-    SEARCH_HITS_MAX,
+    ChangingGoods, Contribution, ContributionResult, ItemSubset, ItemTab, ItemTopic, PANEL_ROWS_MAX, PageTopic,
+    PriceInForce, SEARCH_HITS_MAX,
 };
 use web::http_error::HttpError;
 use web::page::Page;
@@ -37,6 +37,7 @@ pub(super) async fn contribute(page: PanelPage, topic: Rc<PageTopic>) -> Contrib
         PageTopic::ItemTabs { shown, stores } => {
             return promoted_tab(&page, shown, stores).await.map(Contribution::of_item_tab);
         }
+        PageTopic::Uses(goods) => return promotions_that_name(&page, goods).await,
         PageTopic::Regrouping { items, group } => {
             Vec::from_iter(lost_promotions(&page, items, group.as_deref()).await?)
         }
@@ -150,6 +151,17 @@ async fn promoted_tab(page: &PanelPage, shown: &str, stores: &StoreScope) -> Res
         goods.extend(wanted.map(|wanted| wanted.goods).filter(|goods| !goods.is_everything()));
     }
     Ok(ItemTab { name, label: page.tr("items-promoted"), subset: ItemSubset::Promoted(goods) })
+}
+
+async fn promotions_that_name(page: &PanelPage, changing: &ChangingGoods) -> ContributionResult {
+    let names_some = |goods: &&mut PromotionGoods| {
+        goods.items.iter().chain(&goods.except_items).any(|code| changing.items.contains_key(code))
+            || goods.groups.iter().chain(&goods.except_groups).any(|group| changing.touches_group(group))
+    };
+    let mut promotions = promotions_in(page, &page.principal.stores).await?;
+    promotions.retain_mut(|promotion| promotion.goods_mut().iter().any(names_some));
+    let link = |promotion: Promotion| PageLink::new(promotion.name, format!("{PROMOTIONS}/{}", promotion.id));
+    Ok(Contribution::of_uses(page.tr("tab-promotions"), "percent", promotions.into_iter().map(link).collect()))
 }
 
 async fn lost_promotions(page: &PanelPage, items: &[Item], group: Option<&str>) -> Result<Option<Panel>, HttpError> {

@@ -7,6 +7,9 @@ mod files;
 mod modifiers;
 mod stores;
 
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
 use actix_web::HttpResponse;
 use messages::v1::business::Directory;
 use messages::v1::licence::Product;
@@ -18,6 +21,7 @@ use restaurant::setup::MenuContent;
 use serde::Deserialize;
 use web::address::with_query;
 use web::components::PageLink;
+use web::contributions::{Contribution, ContributionResult, PageTopic};
 use web::forms;
 use web::http_error::{HttpError, HttpResult};
 use web::menu::{MenuGroup, MenuItem};
@@ -56,7 +60,20 @@ impl AppState for MenuBook {
 }
 
 pub(crate) fn pages(book: MenuBook) -> Pages {
-    Pages::new(&MENU, routes, book).listed_if(|site, _| has_restaurants(site))
+    Pages::new(&MENU, routes, book).listed_if(|site, _| has_restaurants(site)).contributes(entries_that_name)
+}
+
+async fn entries_that_name(page: Page<(), MenuBook>, topic: Rc<PageTopic>) -> ContributionResult {
+    let PageTopic::Uses(goods) = &*topic else { return Ok(Contribution::default()) };
+    let menus = ChainMenus::read(&page.database.reader).await.map_err(HttpError::internal)?;
+    let of_stores = menus.stores.values().flat_map(|store| &store.overrides.entries);
+    let entries = menus.chain.entries.iter().chain(of_stores).map(|entry| entry.what.as_str());
+    let mut links = Vec::new();
+    for what in BTreeSet::from_iter(entries.chain(menus.chain.part_codes())) {
+        let name = goods.items.get(what).map(|item| item.name.as_str()).or(goods.touches_group(what).then_some(what));
+        links.extend(name.map(|name| PageLink::new(name.to_owned(), restaurant::chain::PATH)));
+    }
+    Ok(Contribution::of_uses(page.tr(MENU[0].label), "dish", links))
 }
 
 /// A store whose product is only in its settings file is known by its offer of a menu.

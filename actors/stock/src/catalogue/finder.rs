@@ -16,6 +16,7 @@ use messages::v1::catalogue::{BARCODE_RULES, BarcodeRule};
 use messages::v1::promotions::PRICES;
 use sea_orm::{DbErr, FromQueryResult};
 
+use super::ON_SALE;
 use super::{items, name_key, plu_key, unit_of};
 use crate::rows::{KEYS_MAX, in_keys, values};
 
@@ -81,7 +82,7 @@ impl<'a> ItemFinder<'a> {
         let texts = Vec::from_iter(texts.iter().copied().filter(|text| !text.contains('\0')));
         for codes in texts.chunks(KEYS_MAX) {
             let filter = in_keys(self.db, "code", codes);
-            let text = format!("SELECT code FROM stock_item WHERE {}", filter.sql);
+            let text = format!("SELECT code FROM stock_item WHERE {ON_SALE} AND {}", filter.sql);
             let found: Vec<String> = db::sql(text, filter.values).fetch_column(self.db).await?;
             loaded.is_code.extend(codes.iter().map(|code| ((*code).to_owned(), false)));
             loaded.is_code.extend(found.into_iter().map(|code| (code, true)));
@@ -124,7 +125,9 @@ impl<'a> ItemFinder<'a> {
         if let Some(is_code) = self.preloaded.is_code.get(code) {
             return Ok(is_code.then(|| code.to_owned()));
         }
-        db::sql("SELECT code FROM stock_item WHERE code = $1", values![code]).fetch_value(self.db).await
+        db::sql(format!("SELECT code FROM stock_item WHERE code = $1 AND {ON_SALE}"), values![code])
+            .fetch_value(self.db)
+            .await
     }
 
     pub(crate) async fn find(&self, text: &str) -> Result<Option<ItemMatch>, DbErr> {

@@ -23,6 +23,7 @@ pub(super) async fn contribute(page: PanelPage, topic: Rc<PageTopic>) -> Contrib
         _ if !page.may(ViewStock) => Ok(Contribution::default()),
         PageTopic::Home(period) => home::contribute(&page, period).await,
         PageTopic::Item(topic) => item::contribute(&page, topic).await,
+        PageTopic::Uses(goods) => item::uses(&page, goods).await,
         PageTopic::ItemList(rows) => item::columns(&page, rows).await,
         PageTopic::ItemTabs { shown, stores } => home::low_stock_tab(&page, shown, stores).await,
         _ => Ok(Contribution::default()),

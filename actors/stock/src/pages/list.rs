@@ -207,7 +207,7 @@ async fn with_catalogue_columns<'a>(
     rows: ReportBuilder<&'a NamedBalance>,
 ) -> Result<ReportBuilder<&'a NamedBalance>, StockError> {
     let codes = Vec::from_iter(balances.iter().map(|balance| balance.item.as_str()));
-    let items = catalogue::items(context.db(), codes.clone()).await?;
+    let items = program::items::with_archived(context.db(), &codes).await?;
     let terms = setup::terms(context.db(), store, Some(codes), &context.principal.stores).await?;
     let suppliers = crate::suppliers::all(context.db()).await?;
     let supplier = |code: &str| Some(suppliers.get(terms.get(code)?.supplier.as_ref()?)?.name.as_str());

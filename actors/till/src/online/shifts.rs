@@ -9,7 +9,8 @@ use domain::shift::{SHIFT_MAX, Shift};
 use messages::v1::document::DrawerHandover;
 use messages::v1::till::{TillError, TillReply};
 
-use crate::shift::operations::{begin_operation, check_journal, close_stray_shift, require_store_not_older};
+use crate::shift::fiscal_operation::begin_operation;
+use crate::shift::operations::{check_journal, close_stray_shift, require_store_not_older};
 use crate::till::Till;
 use crate::till_state::refused;
 use crate::till_status::{FiscalOperation, SignedOn};

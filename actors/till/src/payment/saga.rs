@@ -19,7 +19,7 @@ use crate::counter::terminal::pending_request;
 use crate::counter::{device_error, document};
 use crate::dialogue::ends_exchange;
 use crate::settings::SagaStep;
-use crate::shift::operations::{finish_operation, settle_operation};
+use crate::shift::fiscal_operation::{finish_operation, settle_operation};
 use crate::storage::store::{ReceiptEnd, ReceiptOutcome, TillChanges};
 use crate::till::Till;
 use crate::till_state::refused;

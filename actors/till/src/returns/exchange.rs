@@ -76,6 +76,11 @@ impl Till {
         }
         self.promoting.exchanged = None;
         let reply = self.link_return(&return_draft, AS_PAID, permitted).await?;
+        // The new goods are for the same customer, who loses the points of the old ones.
+        let is_anonymous = self.till_state.receipt().and_then(OpenReceipt::customer).is_none();
+        if let Some(number) = found.receipt.customer.as_ref().filter(|_| is_anonymous) {
+            Box::pin(self.accounts.customer(&mut self.till_state, number)).await.ok();
+        }
         // A participant that does not hear of it now does so with the next line.
         self.participants.lines_changed(&mut self.till_state).await.ok();
         Ok(reply)

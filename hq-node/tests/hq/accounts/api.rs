@@ -15,7 +15,9 @@ async fn check(office: &Office, script: &str, expected: Expect) {
         let shown: String = line.chars().take(100).collect();
         answers += &format!("> {shown}\n{}\n", call_api(office, line).await);
     }
-    expected.assert_eq(&answers);
+    // A customer's id is random.
+    let parts = answers.split('"').map(|part| if domain::customer::is_id(part) { "ID" } else { part });
+    expected.assert_eq(&Vec::from_iter(parts).join("\""));
 }
 
 #[actix::test]
@@ -86,7 +88,7 @@ async fn money_is_topped_up_held_captured_and_spent() {
         > spend c3 {"number":"200","wallet":"prepaid","amount":"4.51"}
         422 not_enough: The wallet has not so much.
         > get customers/200
-        200 {"blocked":false,"cards":[{"day_max":null,"number":"200","state":"active"}],"closed":false,"name":"Boris","owner":2,"tier":"","wallets":[{"asset":643,"at_stores":"0.00","balance":"4.50","credit_limit":"0.00","expiring":null,"free":"4.50","held":"0.00","owed":"0.00","pending":"0.00","set_aside":"0.00","wallet":"prepaid"},{"asset":1,"at_stores":"0.00","balance":"0.00","credit_limit":"0.00","expiring":null,"free":"0.00","held":"0.00","owed":"0.00","pending":"0.00","set_aside":"0.00","wallet":"points"}]}
+        200 {"blocked":false,"cards":[{"day_max":null,"number":"200","state":"active"}],"closed":false,"contact":{"address":"","company":"","email":"","note":"","phones":[],"price_list":"","wants_offers":false},"id":"ID","name":"Boris","owner":2,"tier":"","wallets":[{"asset":643,"at_stores":"0.00","balance":"4.50","credit_limit":"0.00","expiring":null,"free":"4.50","held":"0.00","owed":"0.00","pending":"0.00","set_aside":"0.00","wallet":"prepaid"},{"asset":1,"at_stores":"0.00","balance":"0.00","credit_limit":"0.00","expiring":null,"free":"0.00","held":"0.00","owed":"0.00","pending":"0.00","set_aside":"0.00","wallet":"points"}]}
     "#]]).await;
     expect![[r#"
         balance 50.00

@@ -32,7 +32,8 @@ async fn customers_are_previewed_and_get_their_balances_once() {
         json!({"row": 4, "number": "200", "field": "name", "old": "Boris", "new": "=Борис"})
     );
     let facts = ["ignored_columns", "points", "money", "balances_ignored"].map(|name| &preview.1[name]);
-    assert_eq!(json!(facts), json!([["Email"], "1200.00", "50.50", 1]));
+    assert_eq!(json!(facts), json!([[], "1200.00", "50.50", 1]));
+    assert!(preview.1["import"]["notes"].to_string().contains(r#"["3: Email","4: Email"]"#), "{}", preview.1);
     for (query, named) in [
         ("programme=1&prevue=true", "`prevue`"),
         ("", "their programme"),

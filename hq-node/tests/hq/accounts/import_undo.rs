@@ -105,7 +105,7 @@ async fn undo_restores_a_customer_whom_two_rows_have_changed() {
 
     assert_eq!(step(&office, "anna", "undo").await.1["changed"], 2);
     let anna = office.node.accounts().ask(Vec::new(), |root, _| root.customer(1).cloned()).await.unwrap().unwrap();
-    assert!(anna.name == "Anna" && !anna.blocked && anna.cards.len() == 2, "{anna:?}");
+    assert!(anna.name == "Anna" && !anna.blocked && anna.cards_and_phones().len() == 2, "{anna:?}");
     assert!(anna.wallets.iter().all(|held| held.limit == 0), "{anna:?}");
     office.node.shutdown().await;
 }

@@ -282,7 +282,7 @@ async fn an_old_form_does_not_undo_a_colleagues_change() {
     let customer = "/accounts/1";
     let budgets = "/accounts/budgets";
     for (path, action, fixed, field, [theirs, mine], change) in [
-        (customer, "rename", &[][..], "name", ["Anne", "Anna"], "Anna → Anne"),
+        (customer, "details", &[][..], "name", ["Anne", "Anna"], "Anna → Anne"),
         (customer, "brought", &[], "brought_by", ["200", ""], "→ 2"),
         (customer, "exempt", &[], "tax_certificate", ["EX-1", "EX-2"], "→ EX-1"),
         (customer, "limit_card", &[("card", "100")], "day_max", ["5", "9"], "→ 5.00"),

@@ -34,8 +34,13 @@ pub const DAY_CORRECTIONS: &str = "day_corrections";
 /// The key is an operator's number, and the body lists the [`FormerOperator`]s who had it, the earliest first. Only
 /// servers have it.
 pub const FORMER_OPERATORS: &str = "former_operators";
+/// The key is the code of an item that was taken off sale, and the body is an [`ArchivedItem`]. A row counts only while
+/// [`ITEMS`] lacks the code. Only servers have it.
+pub const ARCHIVED_ITEMS: &str = "archived_items";
+/// The keys sort in the order of time, and each body is a [`domain::item::group::GroupRename`]. Only servers have it.
+pub const GROUP_RENAMES: &str = "group_renames";
 /// The head office gives these to store servers: [`DATASETS`], and those that go no further.
-pub const SERVER_DATASETS: [&str; 13] = [
+pub const SERVER_DATASETS: [&str; 15] = [
     BUSINESS,
     OPERATORS,
     TILL_SETTINGS,
@@ -46,10 +51,18 @@ pub const SERVER_DATASETS: [&str; 13] = [
     MENUS,
     DAY_CORRECTIONS,
     FORMER_OPERATORS,
+    GROUP_RENAMES,
+    ARCHIVED_ITEMS,
     CUSTOMERS,
     CUSTOMER_NUMBERS,
     ITEM_PICTURES,
 ];
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ArchivedItem {
+    pub item: Item,
+    pub archived_on: NaiveDate,
+}
 
 /// An in-store barcode rule (dataset [`BARCODE_RULES`], key = prefix and length). Positions count from 0.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

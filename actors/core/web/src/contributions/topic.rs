@@ -1,14 +1,17 @@
 //! What a page asks of the other features, and what they may answer.
 
+use std::collections::BTreeMap;
+
 use domain::ids::{OperatorNumber, StoreId, TillId};
 use domain::item::Item;
+use domain::item::group::path_below;
 use domain::money::Price;
 use domain::prices::PriceEntry;
 use domain::promotion::PromotionGoods;
 use domain::search::SearchText;
 use futures_util::future::LocalBoxFuture;
 
-use crate::components::{KeyFigure, PageLink, Panel, StatusTone};
+use crate::components::{KeyFigure, PageLink, Panel, PanelRow, StatusTone};
 use crate::http_error::HttpError;
 use crate::report::ReportArguments;
 use crate::rights::StoreScope;
@@ -18,6 +21,9 @@ use crate::table::Cell;
 pub const PANEL_ROWS_MAX: usize = 5;
 /// A feature finds at most this many things of one kind.
 pub const SEARCH_HITS_MAX: usize = 8;
+
+/// A feature lists at most this many of its uses of some goods.
+const USES_MAX: usize = 50;
 
 pub enum PageTopic {
     Search(SearchText),
@@ -38,6 +44,8 @@ pub enum PageTopic {
         items: Vec<Item>,
         group: Option<String>,
     },
+    /// Features say what refers to these goods, and what they hold of them.
+    Uses(ChangingGoods),
     Seller(SellerTopic),
     /// Receipts know a customer only by the numbers of their cards and phones.
     Customer {
@@ -45,6 +53,20 @@ pub enum PageTopic {
         /// Otherwise the numbers must not stand on the page, not even in a link.
         may_see_numbers: bool,
     },
+}
+
+/// These items are about to be archived, or these groups to be renamed or merged.
+#[derive(Clone, Default)]
+pub struct ChangingGoods {
+    pub items: BTreeMap<String, Item>,
+    pub groups: Vec<String>,
+}
+
+impl ChangingGoods {
+    /// Tells whether `name` is one of the groups, or lies above or below one.
+    pub fn touches_group(&self, name: &str) -> bool {
+        self.groups.iter().any(|group| path_below(name, group).or(path_below(group, name)).is_some())
+    }
 }
 
 /// It is somebody or something that has sales of its own.
@@ -129,6 +151,13 @@ pub struct Contribution {
 impl Contribution {
     pub fn of_panels(panels: Vec<Panel>) -> Contribution {
         Contribution { panels, ..Contribution::default() }
+    }
+
+    /// Answers [`PageTopic::Uses`] with a card of links, unless there are none.
+    pub fn of_uses(title: String, icon: &'static str, uses: Vec<PageLink>) -> Contribution {
+        let row = |link: PageLink| PanelRow { icon, title: link.label, href: link.href, ..PanelRow::default() };
+        let rows = Vec::from_iter(uses.into_iter().take(USES_MAX).map(row));
+        Contribution::of_panels(Vec::from_iter((!rows.is_empty()).then(|| Panel { title, rows, ..Panel::default() })))
     }
 
     pub fn of_item_tab(tab: ItemTab) -> Contribution {

@@ -57,6 +57,11 @@ impl CustomerField {
         matches!(self, Self::GiftBalance | Self::ValidUntil | Self::GiftStatus | Self::GiftDisabled)
     }
 
+    pub(super) fn is_contact(self) -> bool {
+        use CustomerField::{Address, Company, Email, Note, WantsOffers};
+        matches!(self, Email | Company | Address | Note | WantsOffers)
+    }
+
     /// A later file finds the customer again by it.
     pub(super) fn identifies(self) -> bool {
         matches!(self, Self::Card | Self::Phone | Self::Email | Self::GiftCard)

@@ -88,6 +88,7 @@ impl CustomerEntry {
         fields: &[Option<CustomerField>],
         row: &Row,
         notation: Notation,
+        report: &mut ImportReport,
     ) -> Result<CustomerEntry, ValidationError> {
         row.check_width()?;
         require_currency(sheet, fields, notation, |column| row.cell(column))?;
@@ -105,8 +106,17 @@ impl CustomerEntry {
             if let Some(field) = *field
                 && !(is_part && has_full_name)
             {
+                let heading = &sheet.header()[column];
+                let before = field.is_contact().then(|| entry.contact.clone());
                 let set = entry.set(field, row.cell(column), sheet);
-                set.map_err(|invalid| invalid.within(&sheet.header()[column], ""))?;
+                match before {
+                    // Nobody's card and balance stay out because their address is written badly.
+                    Some(before) if set.is_err() || entry.contact.iter().any(|contact| contact.check().is_err()) => {
+                        entry.contact = before;
+                        report.warn("contact-unread", "", format_args!("{}: {heading}", row.number()));
+                    }
+                    _ => set.map_err(|invalid| invalid.within(heading, ""))?,
+                }
             }
         }
         entry.checked()
@@ -365,7 +375,7 @@ impl CustomerFile {
                 continue;
             }
             require!(entries.all.len() + tally.bad_rows < ROWS_MAX, "", "import-too-many-rows", max = ROWS_MAX);
-            let entry = CustomerEntry::read(&sheet, &fields, &row, notation);
+            let entry = CustomerEntry::read(&sheet, &fields, &row, notation, report);
             if let Err(invalid) = entry.and_then(|entry| entries.add(entry)) {
                 tally.refuse(row.number(), invalid);
             }

@@ -90,6 +90,16 @@ impl Root {
         Ok(self.absorb(from, into, now))
     }
 
+    /// Refuses, and recalls their rights, while stores hold funds that the undoing of a merge would leave behind.
+    pub fn recall_merged(&mut self, number: u64) -> Result<(), PeopleError> {
+        let merge = self.merges.get(&number).filter(|merge| !merge.undone).ok_or(PeopleError::NoMerge)?;
+        let into = self.resolve(merge.into);
+        let wallet = |moved: &MovedBalance| Some(AccountId::wallet(moved.to.kind()?, moved.to.asset(), into));
+        let wallets = BTreeSet::from_iter(merge.moved.iter().filter_map(wallet));
+        let at_stores: i64 = wallets.into_iter().map(|wallet| self.ask_back(wallet, 0)).sum();
+        if at_stores > 0 { Err(PeopleError::AtStores) } else { Ok(()) }
+    }
+
     /// Undo a merge: the cards and the remainder of the moved lots go back.
     pub fn unmerge(&mut self, number: u64, now: InputTime) -> Result<(), PeopleError> {
         if self.meta.recovering {
@@ -207,8 +217,14 @@ impl Root {
         let Some(kind) = wallet.kind() else { return };
         let to = AccountId::wallet(kind, wallet.asset(), into);
         if let Some(moved) = self.move_wallet(wallet, to, TransferCode::MergeMove, None, now) {
-            if let Some((number, mut merge)) = self.merge_of(owner) {
-                merge.moved.push(moved);
+            // The funds have passed every merge on their way, and go back if any of them is undone.
+            let mut passed = owner;
+            for _ in 0..MERGED_MAX {
+                let Some((number, mut merge)) = self.merge_of(passed) else { break };
+                merge
+                    .moved
+                    .push(MovedBalance { from: AccountId::wallet(kind, wallet.asset(), passed), ..moved.clone() });
+                passed = merge.into;
                 self.put_merge(number, merge);
             }
             self.settle_shortfall(to, now);

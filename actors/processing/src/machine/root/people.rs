@@ -43,6 +43,8 @@ pub enum PeopleError {
     NoMerge,
     #[error("a merge can be undone for {UNMERGE_DAYS} days")]
     TooLate,
+    #[error("stores hold a part of the balance, which is being recalled: try again in a moment")]
+    AtStores,
     #[error("the root was restored and waits for stores to report: try again later")]
     Recovering,
     #[error("customer {0} still has or owes money: settle that first")]
@@ -278,6 +280,16 @@ impl Root {
             }
         }
         all
+    }
+
+    /// Gives a customer the wallet of a programme in which a till has given them points. They may be older than it.
+    pub(super) fn join_programme(&mut self, account: AccountId) {
+        let asset = account.asset();
+        let lacks_wallet = self.customer(account.owner()).is_some_and(|it| !it.has(Wallet::Points, asset));
+        if lacks_wallet && account.kind() == Some(kind_of(Wallet::Points)) {
+            let wallet = CustomerWallet { wallet: Wallet::Points, asset, limit: 0 };
+            self.update_customer(account.owner(), |customer| customer.wallets.push(wallet)).ok();
+        }
     }
 
     /// The assets of the published loyalty programmes.

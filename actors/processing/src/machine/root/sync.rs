@@ -257,6 +257,7 @@ impl Root {
             self.book.open(wallet, 0);
         }
 
+        self.join_programme(wallet);
         self.apply_terms(store, document, &transfer, wallet, now);
         match transfer.code {
             TransferCode::Clawback if is_gift(wallet) => self.write_off_remainder(&transfer, now),

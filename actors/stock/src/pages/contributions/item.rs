@@ -1,5 +1,7 @@
 //! Gives the page and the list of items their costs, margins and stock.
 
+use std::collections::BTreeSet;
+
 use domain::ids::StoreId;
 use domain::money::Money;
 use domain::quantity::Quantity;
@@ -9,14 +11,15 @@ use program::taxes::read_tax_rules;
 use sea_orm::DbErr;
 use web::address::with_query;
 use web::components::{KeyFigure, PageLink, Panel, PanelRow};
-use web::contributions::{Contribution, ItemTopic, ListColumn, PANEL_ROWS_MAX};
+use web::contributions::{ChangingGoods, Contribution, ItemTopic, ListColumn, PANEL_ROWS_MAX};
 use web::report::percent;
 use web::table::Cell;
 
 use super::PanelPage;
-use crate::pages::ITEM;
 use crate::pages::list::unit_cost;
+use crate::pages::{ITEM, MARGINS};
 use crate::reports::CostMethod;
+use crate::rows::KEYS_MAX;
 use crate::{balances, setup};
 
 pub(super) async fn contribute(page: &PanelPage, topic: &ItemTopic) -> Result<Contribution, DbErr> {
@@ -55,6 +58,31 @@ pub(super) async fn contribute(page: &PanelPage, topic: &ItemTopic) -> Result<Co
         ..Panel::default()
     };
     Ok(Contribution { figures, ..Contribution::of_panels(vec![panel]) })
+}
+
+/// Tells of the stock that is left of the items, and of the margins of the groups.
+pub(super) async fn uses(page: &PanelPage, goods: &ChangingGoods) -> Result<Contribution, DbErr> {
+    let db = &page.stock.database.reader;
+    let mut rules = setup::margin_settings(db).await?.rules;
+    rules.retain(|rule| !rule.group.is_empty() && goods.touches_group(&rule.group));
+    let links = rules.into_iter().map(|rule| PageLink::new(rule.group, MARGINS)).collect();
+    let mut uses = Contribution::of_uses(page.tr("tab-margins"), "tag", links);
+
+    let mut left = Vec::new();
+    for codes in Vec::from_iter(goods.items.keys().map(String::as_str)).chunks(KEYS_MAX) {
+        left.extend(balances::of_items(db, codes.to_vec(), None).await?.into_iter().filter(|it| it.quantity != 0));
+    }
+    let stocked = BTreeSet::from_iter(left.iter().map(|balance| &balance.item));
+    let quantity = Quantity::from_thousandths(left.iter().map(|balance| balance.quantity).sum());
+    let amount = match Vec::from_iter(stocked)[..] {
+        [] => return Ok(uses),
+        [code] => page.l10n.quantity(quantity, goods.items[code].unit),
+        ref several => page.l10n.tr_with("left-items", [("count", several.len().into())]),
+    };
+    let value = page.amount(Money::from_minor(left.iter().map(|balance| balance.value).sum()));
+    let note = page.l10n.tr_with("left-worth", [("value", value.into())]);
+    uses.figures.push(KeyFigure::new(page.tr("tab-stock"), amount).note(note));
+    Ok(uses)
 }
 
 fn store_codes(topic: &ItemTopic) -> Option<Vec<String>> {

@@ -1,0 +1,82 @@
+//! Groups of items, which all features know by their names.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::GROUP_CHARS_MAX;
+use crate::require;
+use crate::text::is_same_name;
+use crate::validation::{ValidationError, check_text};
+
+/// If `name` is `group` or lies below it, returns what follows the group's name: "/Cheese" of "Dairy/Cheese".
+pub fn path_below<'a>(name: &'a str, group: &str) -> Option<&'a str> {
+    let ends = name.match_indices(['/', '>']).map(|(at, _)| at).chain([name.len()]);
+    let mut parents = ends.map(|end| name[..end].trim_end());
+    parents.find(|parent| is_same_name(parent, group)).map(|parent| &name[parent.len()..])
+}
+
+/// Gives a group, with those below it, another name. If that group exists, the two become one.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct GroupRename {
+    /// Its case does not matter.
+    pub from: String,
+    pub to: String,
+}
+
+impl GroupRename {
+    /// Following a rename that has passed this twice is the same as following it once.
+    pub fn check(&self) -> Result<(), ValidationError> {
+        check_text("from", &self.from, GROUP_CHARS_MAX)?;
+        check_text("to", &self.to, GROUP_CHARS_MAX)?;
+        require!(path_below(&self.to, &self.from).is_none_or(str::is_empty), "to", "bad-group-into-itself");
+        Ok(())
+    }
+
+    /// Returns the new name, or `None` if the group keeps its own.
+    pub fn applied_to(&self, name: &str) -> Option<String> {
+        Some(format!("{}{}", self.to, path_below(name, &self.from)?)).filter(|new| new != name)
+    }
+
+    pub fn follow(&self, name: &mut String) {
+        if let Some(new) = self.applied_to(name) {
+            *name = new;
+        }
+    }
+
+    /// Renames the rows of a list that has one for each group. Of two for one group, the one that had the name stays.
+    pub fn follow_rows<T>(&self, rows: &mut Vec<T>, group_of: impl Fn(&mut T) -> Option<&mut String>) {
+        let names = Vec::from_iter(rows.iter_mut().filter_map(|row| group_of(row).cloned()));
+        let is_taken = |new: &str| names.iter().any(|name| self.applied_to(name).is_none() && is_same_name(name, new));
+        rows.retain_mut(|row| {
+            let Some(name) = group_of(row) else { return true };
+            let Some(new) = self.applied_to(name) else { return true };
+            *name = new;
+            !is_taken(name)
+        });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn rename(from: &str, to: &str) -> GroupRename {
+        GroupRename { from: from.to_owned(), to: to.to_owned() }
+    }
+
+    #[test]
+    fn a_rename_takes_the_groups_below_along_and_no_others() {
+        let names = ["dairy", "Dairy/Cheese", "Dairy > Eggs", "Dairy free", "Food/Dairy"];
+        let renamed = names.map(|name| rename("Dairy", "Milk").applied_to(name).unwrap_or_default());
+        assert_eq!(renamed, ["Milk", "Milk/Cheese", "Milk > Eggs", "", ""]);
+        assert!(rename("Dairy", "dairy/Old").check().is_err());
+        assert!(rename("dairy", "Dairy").check().is_ok());
+    }
+
+    #[test]
+    fn the_group_that_stays_keeps_its_settings() {
+        let mut rows = Vec::from(["Snaks", "Snaks/Nuts", "snacks"].map(|name| (name.to_owned(), name)));
+        rename("Snaks", "Snacks").follow_rows(&mut rows, |row| Some(&mut row.0));
+        assert_eq!(rows, [("Snacks/Nuts".to_owned(), "Snaks/Nuts"), ("snacks".to_owned(), "snacks")]);
+    }
+}
