@@ -117,7 +117,7 @@ async fn sell(till: &mut Terminal, shop: Host, tally: &TillTally) {
     let closed = format!("RECEIPT {number:08} CLOSED");
     assert!(till.scan_first().await, "the till has ended");
     till.press(CUSTOMER_KEY).await;
-    till.shows("Customer's card or phone").await;
+    till.shows("Find a customer").await;
     till.scan(&card_of(shop)).await;
     till.shows("Customer added").await;
     till.press("+").await;

@@ -89,7 +89,10 @@ fn an_archived_item_keeps_its_name_its_stock_and_its_code() {
             assert!(between(&owner.page(path).await, "<main", "</main>").contains("Nuts"), "{path}");
         }
         assert_eq!(sales_by_group(&owner).await, [json!(["Snaks/Salty", "100.00"])]);
-        let refusal = owner.post("/catalogue/edit", &[&nuts[..], &[("is_new", "true")]].concat()).await.unwrap_err();
+        let refusal = owner
+            .post("/catalogue/edit", &[("is_new", "true"), ("code", "NUTS"), ("name", "Bolts")])
+            .await
+            .unwrap_err();
         assert!(refusal.contains("The archived item “Nuts” has this code"), "{refusal}");
 
         owner.submit("/catalogue/archive", &[("code", "NUTS")]).await;

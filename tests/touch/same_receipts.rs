@@ -90,7 +90,7 @@ const SALES: &[Scenario] = &[
             See("paid from the account"), Press("<F2>"), See("00000006 CLOSED"),
         ],
         by_touch: &[
-            Scan(COFFEE), See("Pay 349.00"), Tap(&["Add a customer"]), See("card or phone"), Scan("2900000000018"), See("Vera Lind"),
+            Scan(COFFEE), See("Pay 349.00"), Tap(&["Add a customer"]), See("Find a customer"), Scan("2900000000018"), See("Vera Lind"),
             Tap(&["Pay", "Points", "Done"]), See("points used"), Tap(&["5", "0", "Gift card 50.00"]), See("Scan the gift card"),
             Scan("2900000000025"), Tap(&["Done"]), See("paid from the account"), Tap(&["Card"]), See("S1/1-6"),
         ],

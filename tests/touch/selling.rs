@@ -51,7 +51,7 @@ fn usual_tasks_take_one_to_three_taps_and_the_customer_sees_them() {
         tablet.scan("card-of-pavel").await;
         tablet.shows("Pay 554.08").await;
         tablet.tap("Add a customer").await;
-        tablet.shows("Customer's card or phone").await;
+        tablet.shows("Find a customer").await;
         tablet.scan("2900000000018").await;
         display.shows("Hello, Vera You earn 55.00 points").await;
         assert!(!display.text().await.contains("Lind"));
@@ -163,7 +163,7 @@ fn an_exchange_for_less_offers_no_tender_and_an_address_keeps_every_letter() {
         for _ in 0..4 {
             tablet.touch(&letter).await;
         }
-        tablet.shows("Mail address aaaa").await;
+        tablet.shows("Email aaaa").await;
         tablet.key_in("@b.c").await;
         tablet.tap("Done").await;
         tablet.shows("the head office has no mail server").await;
@@ -197,8 +197,9 @@ fn empties_are_counted_a_proposal_is_replaced_and_the_change_outlasts_a_dead_fis
         tablet.scan(COFFEE).await;
         tablet.spot_of("Pay 349.00").await;
         tablet.tap("Add a customer").await;
-        tablet.fill_in(&["2900000000018"]).await;
-        tablet.shows("Vera Lind").await;
+        tablet.key_in("2900000000018").await;
+        tablet.tap("Vera Lind").await;
+        tablet.hides("Find a customer").await;
         tablet.tap_all(&["Pay", "Points"]).await;
         tablet.fill_in(&["49"]).await;
         tablet.shows("Left to pay 300.00").await;

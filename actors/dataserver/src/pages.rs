@@ -25,6 +25,7 @@ mod products;
 mod staff;
 pub mod till_settings;
 mod undo;
+mod uses;
 
 use std::path::PathBuf;
 use std::sync::Arc;

@@ -331,3 +331,22 @@ fn an_exchange_needs_an_approval_only_for_what_it_pays_out() {
         shop.close().await;
     });
 }
+
+const ROUNDED_REFUND: &str = r#"{"do":"settings","section":"cash","value":{"round_to":"0.05","round":"nearest"}}
+{"do":"item","code":"TAPE","name":"Tape","price":"3.99","vat":"20"}
+{"do":"settle"}
+{"do":"sell","code":"TAPE"}
+{"do":"pay","id":"tape","tender":"cash","amount":"5","expect":{"receipt.total":"4.00"}}
+{"do":"return","of":"@tape","lines":[],"tender":"cash"}
+{"do":"settle"}"#;
+
+#[test]
+fn the_refund_of_a_rounded_sale_leaves_no_cent_in_the_books() {
+    in_system(async {
+        let mut shop = sandbox::shop::Shop::open().await;
+        shop.run(ROUNDED_REFUND).await;
+        let report = shop.visitor("admin").await.json("/api/v1/reports/sales?by=store&from=2026-06-01").await;
+        assert_eq!([&report[0]["net_sales"], &report[0]["tax"]], ["0.00", "0.00"]);
+        shop.close().await;
+    });
+}

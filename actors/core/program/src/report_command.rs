@@ -76,6 +76,11 @@ impl ReportOptions {
             upgraded.context("the database cannot be read")?;
         }
         let table = table.map_err(anyhow::Error::msg)?;
+        if is_before_upgrade && table.columns.iter().any(|column| column.name == "net_sales") {
+            eprintln!(
+                "Net sales still include gift cards and deposits: start the node once, which upgrades its database."
+            );
+        }
 
         let bytes = match format {
             ReportFormat::Table => render::text(&table).into_bytes(),

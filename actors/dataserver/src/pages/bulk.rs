@@ -27,7 +27,7 @@ use web::table::{Cell, Table, TableOf};
 use web::texts::Localizer;
 
 use self::change::{BulkChange, PriceMode};
-use super::{CatalogueState, archive, catalogue, failed, groups, item_tabs, prices_in_force};
+use super::{CatalogueState, archive, catalogue, failed, groups, item_tabs, prices_in_force, uses};
 use crate::item_index::{ItemOrder, ItemSelection};
 use crate::publisher::edits::RowEdit;
 use crate::requests::ROWS_MAX;
@@ -272,8 +272,7 @@ async fn render(page: &BulkPage, form: &Lenient<BulkForm>, plan: &BulkPlan, refu
     }
     if form.kind == BulkKind::Remove {
         let items = plan.before.iter().map(|item| (item.code.0.clone(), item.clone())).collect();
-        let topic = PageTopic::Uses(ChangingGoods { items, ..ChangingGoods::default() });
-        layout = layout.joined(gather(&page.site, &page.principal, topic).await);
+        uses::add(page, ChangingGoods { items, ..ChangingGoods::default() }, &mut layout, 1).await;
     }
     page.render_sheet(&title, catalogue::PATH, &layout)
 }

@@ -199,7 +199,12 @@ async fn figures_of_others(page: &ListPage, priced: Vec<PricedItem>) -> Contribu
     if priced.is_empty() || store_count > FIGURE_STORES_MAX {
         return Contribution::default();
     }
-    let rows = priced.into_iter().map(|PricedItem { item, prices }| ItemTopic { item, prices, stores: stores.clone() });
+    let rows = priced.into_iter().map(|PricedItem { item, prices }| ItemTopic {
+        item,
+        is_archived: false,
+        prices,
+        stores: stores.clone(),
+    });
     gather(&page.site, &page.principal, PageTopic::ItemList(rows.collect())).await
 }
 

@@ -65,7 +65,7 @@ async fn settings_that_name(page: &Page<(), CatalogueState>, goods: &ChangingGoo
     };
     let sections = GoodsSection::read_all(&page.reader).await?;
     let uses = sections.iter().filter(|section| section.names(goods)).map(link).collect();
-    Ok(Contribution::of_uses(page.tr("settings-menu"), "sliders", uses))
+    Ok(Contribution::of_uses(page.tr("settings-menu"), uses))
 }
 
 async fn checklist(page: &Page<(), CatalogueState>) -> Result<Contribution, DbErr> {

@@ -6,7 +6,7 @@ use domain::text::is_same_name;
 use serde::Deserialize;
 use web::address::with_query;
 use web::body::FormBody;
-use web::contributions::{ChangingGoods, PageTopic, gather};
+use web::contributions::ChangingGoods;
 use web::forms::lenient::Lenient;
 use web::forms::picker::GROUP_OPTIONS;
 use web::forms::{Field, FieldKind, Form, button, explain};
@@ -15,7 +15,7 @@ use web::page::Page;
 use web::page_layout::{PageLayout, Section, redirect};
 use web::rights::ChangeCatalogue;
 
-use super::{CatalogueState, catalogue, failed, groups};
+use super::{CatalogueState, catalogue, failed, groups, uses};
 use crate::publisher::edits::RowEdit;
 
 pub(super) const PATH: &str = "/catalogue/groups/rename";
@@ -61,12 +61,12 @@ pub(super) async fn page(page: RenamePage, query: Query<Lenient<RenameForm>>) ->
     effect.filter = Some(apply.hidden("from", &rename.from).hidden("to", &rename.to));
     layout.sections.push(effect);
     let goods = ChangingGoods { groups: vec![rename.from, rename.to], ..ChangingGoods::default() };
-    let uses = gather(&page.site, &page.principal, PageTopic::Uses(goods)).await;
-    page.render_sheet(&title, groups::PATH, &layout.joined(uses))
+    uses::add(&page, goods, &mut layout, 1).await;
+    page.render_sheet(&title, groups::PATH, &layout)
 }
 
 pub(super) async fn submit(page: RenamePage, FormBody(form): FormBody<Lenient<RenameForm>>) -> HttpResult {
     let rename = GroupRename { from: form.from.clone(), to: form.to.clone() };
-    page.change.edit(&page.l10n, &page.principal, None, RowEdit::RenameGroup(rename)).await?;
-    Ok(redirect(&catalogue::group_address(&form.to)))
+    let changed = page.change.edit(&page.l10n, &page.principal, None, RowEdit::RenameGroup(rename)).await?.changed;
+    Ok(redirect(&with_query(catalogue::PATH, [("group", form.to.as_str()), ("changed", &changed.to_string())])))
 }

@@ -12,7 +12,7 @@ use web::contributions::{ItemTopic, PageTopic, gather};
 use web::forms::lenient::Lenient;
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::page_layout::{PageLayout, Section};
+use web::page_layout::PageLayout;
 use web::rights::{ChangeCatalogue, ViewCatalogue};
 use web::texts::Localizer;
 
@@ -59,19 +59,18 @@ pub(super) async fn page(
     if let Some(product) = &priced.item.variant_of {
         layout.actions.push(PageLink::new(l10n.tr("product-all-variants"), products::address(product)));
     }
+    let is_archived = archived.is_some();
     if let Some(archived) = archived {
         layout.figures.clear();
-        let day = ("day", l10n.day(archived.archived_on).into());
-        let mut state = Section::new(l10n.tr("archive-state")).note(l10n.tr_with("archive-since", [day]));
-        state.filter = page.may(ChangeCatalogue).then(|| archive::restore_form(l10n, &archived.item));
-        layout.sections.push(state);
+        layout.flash.done = Some(l10n.tr_with("archive-since", [("day", l10n.day(archived.archived_on).into())]));
+        layout.undo = page.may(ChangeCatalogue).then(|| archive::restore_form(l10n, &archived.item));
     } else if page.may(ChangeCatalogue) {
         layout.actions.push(PageLink::new(l10n.tr("item-remove"), bulk::archive_address(&priced.item)));
         layout.actions.push(PageLink::new(l10n.tr("item-change"), with_query(items::PATH, [("code", code.as_str())])));
     }
 
     let title = priced.item.name.clone();
-    let topic = ItemTopic { item: priced.item, stores: page.chosen_stores(), prices: priced.prices };
+    let topic = ItemTopic { item: priced.item, is_archived, stores: page.chosen_stores(), prices: priced.prices };
     let others = gather(&page.site, &page.principal, PageTopic::Item(Box::new(topic))).await;
     page.render_sheet(&title, PATH, &layout.joined(others))
 }

@@ -6,6 +6,7 @@ use domain::ids::ItemCode;
 use domain::item::variant::{VariantOption, read_tags};
 use domain::item::{FIELDS, Item, ItemField, ItemFieldKind, read_pack};
 use domain::quantity::Unit;
+use domain::text::is_same_name;
 use link::datasets::read::count;
 use messages::v1::catalogue::{ARCHIVED_ITEMS, ITEMS};
 use sea_orm::DbErr;
@@ -318,8 +319,11 @@ async fn change(page: &ItemPage, query: &ItemQuery, sent: &mut Lenient<ItemForm>
         let reason = l10n.tr_with("item-there-already", [("code", code.0.into())]);
         return Err(HttpError::about_field("code", &reason));
     }
-    // A new item would inherit the stock and the sales of the archived one.
-    if is_new && let Some(archived) = archive::read(&page.reader, &code.0).await.map_err(failed)? {
+    // Another item would inherit the stock and the sales of the archived one.
+    if is_new
+        && let Some(archived) = archive::read(&page.reader, &code.0).await.map_err(failed)?
+        && !is_same_name(&archived.item.name, &sent.name)
+    {
         let reason = l10n.tr_with("item-code-archived", [("name", archived.item.name.into())]);
         return Err(HttpError::about_field("code", &reason));
     }

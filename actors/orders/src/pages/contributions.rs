@@ -57,7 +57,7 @@ async fn waiting_for(page: &OrdersPage, goods: &web::contributions::ChangingGood
             order.map(|order| PageLink::new(dotted(&[&order.number, &order.terms.customer.name]), address(id))),
         );
     }
-    Ok(Contribution::of_uses(page.tr("menu-orders"), "basket", links))
+    Ok(Contribution::of_uses(page.tr("menu-orders"), links))
 }
 
 async fn for_search(page: &OrdersPage, text: &str) -> Result<Contribution, DbErr> {

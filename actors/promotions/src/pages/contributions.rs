@@ -33,7 +33,9 @@ const STORES_NAMED_MAX: usize = 4;
 pub(super) async fn contribute(page: PanelPage, topic: Rc<PageTopic>) -> ContributionResult {
     let panels = match &*topic {
         _ if !page.may(ViewCatalogue) => Vec::new(),
-        PageTopic::Item(topic) => vec![price_sources(&page, topic).await?, item_promotions(&page, topic).await?],
+        PageTopic::Item(topic) if !topic.is_archived => {
+            vec![price_sources(&page, topic).await?, item_promotions(&page, topic).await?]
+        }
         PageTopic::ItemTabs { shown, stores } => {
             return promoted_tab(&page, shown, stores).await.map(Contribution::of_item_tab);
         }
@@ -161,7 +163,7 @@ async fn promotions_that_name(page: &PanelPage, changing: &ChangingGoods) -> Con
     let mut promotions = promotions_in(page, &page.principal.stores).await?;
     promotions.retain_mut(|promotion| promotion.goods_mut().iter().any(names_some));
     let link = |promotion: Promotion| PageLink::new(promotion.name, format!("{PROMOTIONS}/{}", promotion.id));
-    Ok(Contribution::of_uses(page.tr("tab-promotions"), "percent", promotions.into_iter().map(link).collect()))
+    Ok(Contribution::of_uses(page.tr("tab-promotions"), promotions.into_iter().map(link).collect()))
 }
 
 async fn lost_promotions(page: &PanelPage, items: &[Item], group: Option<&str>) -> Result<Option<Panel>, HttpError> {

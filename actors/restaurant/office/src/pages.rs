@@ -73,7 +73,7 @@ async fn entries_that_name(page: Page<(), MenuBook>, topic: Rc<PageTopic>) -> Co
         let name = goods.items.get(what).map(|item| item.name.as_str()).or(goods.touches_group(what).then_some(what));
         links.extend(name.map(|name| PageLink::new(name.to_owned(), restaurant::chain::PATH)));
     }
-    Ok(Contribution::of_uses(page.tr(MENU[0].label), "dish", links))
+    Ok(Contribution::of_uses(page.tr(MENU[0].label), links))
 }
 
 /// A store whose product is only in its settings file is known by its offer of a menu.

@@ -37,7 +37,7 @@ async fn customers_are_previewed_and_get_their_balances_once() {
     for (query, named) in [
         ("programme=1&prevue=true", "`prevue`"),
         ("", "their programme"),
-        ("map=Email=mail", "\"Email=mail\" is not COLUMN=FIELD"),
+        ("map=Email=pigeon", "\"Email=pigeon\" is not COLUMN=FIELD"),
     ] {
         let (status, refusal) = import(&office, query, FILE).await;
         assert!(status == 400 && refusal["text"].as_str().unwrap().contains(named), "{refusal}");

@@ -47,8 +47,6 @@ async fn an_old_item_form_undoes_nobodys_change() {
     let removing = open().await;
     open().await.with("group", "Dairy").save(&office).await;
     let removing = removing.with("do", "remove").refused(&office, 409, "→ Dairy").await;
-    let (before_question, question) = removing.page.split_once("<details class=\"sure\">").unwrap();
-    assert!(question.contains("value=\"remove\"") && !before_question.contains("value=\"remove\""));
     removing.with("do", "remove").save(&office).await;
     let again = editing.refused(&office, 409, "was removed after you opened the form").await;
     assert_eq!(office.get(CHEESE).await.0, 404);

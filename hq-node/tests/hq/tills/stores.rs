@@ -126,6 +126,7 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         GET /catalogue/items/{code:.+}
         GET /catalogue/options
         GET /catalogue/groups
+        GET /catalogue/archive
         GET /catalogue/products
         GET /catalogue/product
         GET /catalogue/picture

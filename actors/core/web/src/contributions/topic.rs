@@ -78,6 +78,7 @@ pub enum SellerTopic {
 
 pub struct ItemTopic {
     pub item: Item,
+    pub is_archived: bool,
     pub stores: StoreScope,
     /// There is at least one. The price of the most stores comes first.
     pub prices: Vec<PriceInForce>,
@@ -153,9 +154,9 @@ impl Contribution {
         Contribution { panels, ..Contribution::default() }
     }
 
-    /// Answers [`PageTopic::Uses`] with a card of links, unless there are none.
-    pub fn of_uses(title: String, icon: &'static str, uses: Vec<PageLink>) -> Contribution {
-        let row = |link: PageLink| PanelRow { icon, title: link.label, href: link.href, ..PanelRow::default() };
+    /// Answers [`PageTopic::Uses`] with links. `title` names their kind.
+    pub fn of_uses(title: String, uses: Vec<PageLink>) -> Contribution {
+        let row = |link: PageLink| PanelRow { title: link.label, href: link.href, ..PanelRow::default() };
         let rows = Vec::from_iter(uses.into_iter().take(USES_MAX).map(row));
         Contribution::of_panels(Vec::from_iter((!rows.is_empty()).then(|| Panel { title, rows, ..Panel::default() })))
     }

@@ -20,6 +20,7 @@ use crate::pages::list::unit_cost;
 use crate::pages::{ITEM, MARGINS};
 use crate::reports::CostMethod;
 use crate::rows::KEYS_MAX;
+use crate::rules::supply::MarginRule;
 use crate::{balances, setup};
 
 pub(super) async fn contribute(page: &PanelPage, topic: &ItemTopic) -> Result<Contribution, DbErr> {
@@ -65,8 +66,9 @@ pub(super) async fn uses(page: &PanelPage, goods: &ChangingGoods) -> Result<Cont
     let db = &page.stock.database.reader;
     let mut rules = setup::margin_settings(db).await?.rules;
     rules.retain(|rule| !rule.group.is_empty() && goods.touches_group(&rule.group));
-    let links = rules.into_iter().map(|rule| PageLink::new(rule.group, MARGINS)).collect();
-    let mut uses = Contribution::of_uses(page.tr("tab-margins"), "tag", links);
+    let label = |rule: &MarginRule| format!("{}: {} %", rule.group, page.l10n.number(&rule.margin.to_string()));
+    let links = rules.iter().map(|rule| PageLink::new(label(rule), MARGINS)).collect();
+    let mut uses = Contribution::of_uses(page.tr("tab-margins"), links);
 
     let mut left = Vec::new();
     for codes in Vec::from_iter(goods.items.keys().map(String::as_str)).chunks(KEYS_MAX) {
