@@ -102,6 +102,12 @@ impl CustomerEntry {
             if matches!(field, Some(CustomerField::GiftStatus | CustomerField::GiftDisabled)) && !has_gift_card {
                 continue;
             }
+            // A state belongs to an address only behind its street. In our own lists it is that of the account.
+            let lacks_street = entry.contact.as_ref().is_some_and(|contact| contact.address.is_empty());
+            if *field == Some(CustomerField::Address) && lacks_street && sheets::key(&sheet.header()[column]) == "state"
+            {
+                continue;
+            }
             let is_part = matches!(field, Some(CustomerField::FirstName | CustomerField::MiddleName));
             if let Some(field) = *field
                 && !(is_part && has_full_name)
