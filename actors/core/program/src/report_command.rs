@@ -77,8 +77,8 @@ impl ReportOptions {
         }
         let table = table.map_err(anyhow::Error::msg)?;
         if is_before_upgrade && table.columns.iter().any(|column| column.name == "net_sales") {
-            eprintln!(
-                "Net sales still include gift cards and deposits: start the node once, which upgrades its database."
+            crate::commands::warn(
+                "Net sales still include gift cards and deposits. Start the node once to upgrade it.",
             );
         }
 
