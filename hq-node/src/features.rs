@@ -190,7 +190,10 @@ fn day_corrections(context: &mut NodeContext, deps: &HqDeps) -> Registration {
 /// `catalogue/publisher` is the only writer of items, barcode rules, operators and till settings. It only acts on
 /// request, so every process has one. `catalogue/prices` tells it when scheduled prices are due.
 fn catalogue(context: &mut NodeContext, deps: &HqDeps) -> Registration {
-    let (pages, importer) = dataserver::tree::register(context, deps.published.clone(), items_in_use::read);
+    let stock =
+        stock::Stock::new(context.database.clone(), context.clock.clone()).publishing_to(context.events.clone());
+    let (pages, importer) =
+        dataserver::tree::register(context, deps.published.clone(), items_in_use::read, Arc::new(stock));
     deps.importer.get_or_init(|| importer);
     Ok(Some(pages))
 }

@@ -146,6 +146,7 @@ impl MigratorTrait for ServerMigrator {
             stock::m20270105_one_closing::Migration::boxed(),
             processing::m20270105_account_days::Migration::boxed(),
             orders::m20270106_order_customers::Migration::boxed(),
+            stock::m20270106_merged_items::Migration::boxed(),
         ]
     }
 }

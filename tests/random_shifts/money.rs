@@ -157,7 +157,7 @@ impl Trade<'_> {
         let place = self.pick(&places);
         let sale = &mut self.sales[place];
         let line = sale.pieces.swap_remove(self.random.random_range(0..sale.pieces.len()));
-        let lines = vec![ReturnLine { line, quantity: Quantity::ONE }];
+        let lines = vec![ReturnLine { line, quantity: Quantity::ONE, reason: None }];
         let command = TillCommand::Return { of: Some(sale.uid), lines, tender: TenderKind::Card };
         let returned = self.must(command.clone()).await.receipt.expect("a closed return");
         self.count(&returned);

@@ -47,9 +47,9 @@ const FREE_CODES: u32 = 50;
 
 const MENU: [MenuItem; 5] = [
     MenuItem { href: CHANGES, label: "menu-changes", right: ViewStores, group: MenuGroup::System, position: 30 },
-    MenuItem { href: USERS, label: "menu-users", right: ManageUsers, group: MenuGroup::Team, position: 20 },
-    MenuItem { href: ROLES, label: "tab-roles", right: ManageUsers, group: MenuGroup::Team, position: 30 },
-    MenuItem { href: sso::PROVIDER, label: "area-sso", right: ConnectSystems, group: MenuGroup::Team, position: 40 },
+    MenuItem { href: USERS, label: "menu-users", right: ManageUsers, group: MenuGroup::Team, position: 11 },
+    MenuItem { href: ROLES, label: "tab-roles", right: ManageUsers, group: MenuGroup::Team, position: 12 },
+    MenuItem { href: sso::PROVIDER, label: "area-sso", right: ConnectSystems, group: MenuGroup::Team, position: 13 },
     MenuItem { href: TOKENS, label: "tab-tokens", right: ManageUsers, group: MenuGroup::Connections, position: 30 },
 ];
 

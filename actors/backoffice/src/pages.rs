@@ -86,9 +86,9 @@ pub fn at_store(reader: DatabaseConnection, clock: Clock) -> Pages {
 
 static MENU: [MenuItem; 6] = [
     MenuItem { href: home::PATH, label: "menu-group-home", right: ViewOverview, group: MenuGroup::Home, position: 10 },
-    MenuItem { href: day::PATH, label: "day-menu", right: ViewSales, group: MenuGroup::Sales, position: 20 },
-    MenuItem { href: sales::PATH, label: "sales-menu", right: ViewSales, group: MenuGroup::Sales, position: 30 },
-    MenuItem { href: reports::PATH, label: "reports-menu", right: ViewSales, group: MenuGroup::Sales, position: 50 },
+    MenuItem { href: day::PATH, label: "day-menu", right: ViewSales, group: MenuGroup::Sales, position: 31 },
+    MenuItem { href: sales::PATH, label: "sales-menu", right: ViewSales, group: MenuGroup::Sales, position: 32 },
+    MenuItem { href: reports::PATH, label: "reports-menu", right: ViewSales, group: MenuGroup::Sales, position: 30 },
     MenuItem { href: stores::PATH, label: "stores-menu", right: ViewStores, group: MenuGroup::System, position: 50 },
     MenuItem {
         href: incidents::PATH,

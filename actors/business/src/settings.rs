@@ -52,8 +52,8 @@ const RIGHT: Right = ManageBusiness;
 const MENU: [MenuItem; 4] = [
     MenuItem { href: company::PATH, label: "business-title", right: RIGHT, group: MenuGroup::Settings, position: 10 },
     MenuItem { href: taxes::PATH, label: "taxes-title", right: RIGHT, group: MenuGroup::Settings, position: 20 },
-    MenuItem { href: receipt::PATH, label: "receipt-title", right: RIGHT, group: MenuGroup::Settings, position: 30 },
-    MenuItem { href: safeguards::PATH, label: "safeguards-title", right: RIGHT, group: MenuGroup::Team, position: 50 },
+    MenuItem { href: receipt::PATH, label: "receipt-title", right: RIGHT, group: MenuGroup::Settings, position: 40 },
+    MenuItem { href: safeguards::PATH, label: "safeguards-title", right: RIGHT, group: MenuGroup::Team, position: 20 },
 ];
 
 pub fn pages(settings: BusinessSettings) -> Pages {

@@ -38,7 +38,7 @@ use crate::settings::BusinessSettings;
 const PATH: &str = "/setup";
 const RIGHT: Right = ManageBusiness;
 const MENU: [MenuItem; 1] =
-    [MenuItem { href: PATH, label: "setup-menu", right: RIGHT, group: MenuGroup::Settings, position: 50 }];
+    [MenuItem { href: PATH, label: "setup-menu", right: RIGHT, group: MenuGroup::Settings, position: 12 }];
 
 /// The first user's name and password.
 pub struct OwnerCredentials {

@@ -16,6 +16,8 @@ pub enum CashierAction {
     Search,
     CheckPrice,
     CheckStock,
+    /// Sell goods that the catalogue lacks.
+    Amount,
     /// Open the menu of customers' orders and debts.
     Orders,
     /// Which promotions the lines got, and why not others.
@@ -139,6 +141,7 @@ pub const ALL: &[ActionDefinition] = &[
     define(CashierAction::BuyBack, "buy_back", Sale, &["Ctrl+B"], &[], "key-buy-back"),
     define(CashierAction::Orders, "orders", Sale, &["F11", "Ctrl+K"], &[], "key-orders"),
     define(CashierAction::CheckStock, "check_stock", Sale, &["Ctrl+N"], &[], "key-stock"),
+    define(CashierAction::Amount, "amount", Sale, &["Ctrl+A"], &[], "key-amount"),
     define(CashierAction::Explain, "explain", Both, &["Ctrl+E"], &["WHY", "ПОЧЕМУ", "ЧОМУ"], "key-explain"),
     define(CashierAction::RemoveCustomer, "remove_customer", Sale, &["Ctrl+D"], &[], "key-no-customer"),
     define(CashierAction::Buyer, "buyer", Both, &["Ctrl+R"], &[], "key-buyer"),

@@ -134,13 +134,21 @@ pub(crate) fn keys_of(stage: ScreenStage, shop: &ShopKeys) -> Vec<(String, &'sta
         ScreenStage::Asking | ScreenStage::Form | ScreenStage::Count => GO_ON,
         ScreenStage::Menu | ScreenStage::List | ScreenStage::QuickKeys => CHOOSE,
         ScreenStage::Search => &[("Enter", "key-choose"), ("Esc", "key-back")],
+        ScreenStage::QuickAdd => {
+            &[("Enter", "key-choose"), ("F2", "key-add-item"), ("F3", "key-tax"), ("Esc", "key-back")]
+        }
         ScreenStage::Customers => &[("Enter", "key-choose"), ("F2", "key-new-customer"), ("Esc", "key-back")],
         ScreenStage::Receipts => {
             &[("F8", "key-refund"), ("F6", "key-print"), ("F5", "key-gift-receipt"), ("F7", "key-correct")]
         }
-        ScreenStage::Back => {
-            &[("+", "key-next"), ("*", "key-all"), ("-", "key-none"), ("F8", "key-exchange"), ("Esc", "key-back")]
-        }
+        ScreenStage::Back => &[
+            ("+", "key-next"),
+            ("*", "key-all"),
+            ("-", "key-none"),
+            ("F3", "key-reason"),
+            ("F8", "key-exchange"),
+            ("Esc", "key-back"),
+        ],
         ScreenStage::Ask => &[("Enter", "key-yes"), ("Esc", "key-no")],
         ScreenStage::Report => &[("Esc", "key-close")],
     };

@@ -20,6 +20,7 @@ mod overlay;
 mod page;
 mod payment;
 mod prompt_dialog;
+mod quick_add;
 mod receipts;
 mod return_dialog;
 mod run;
@@ -70,9 +71,11 @@ pub(crate) use page::{Confirmation, ScreenPage};
 pub use page::{InfoDialog, Notice};
 pub(crate) use payment::exact_amount;
 pub use prompt_dialog::PromptDialog;
+pub use quick_add::QuickAddDialog;
+pub(crate) use quick_add::{MODE_KEY, QuickAddField, TAX_KEY};
 pub use receipts::ReceiptsDialog;
 pub(crate) use receipts::{RECEIPT_SCOPES, ReceiptAction};
-pub use return_dialog::ReturnDialog;
+pub use return_dialog::{RefundWay, ReturnDialog};
 pub use search::{FOUND_MAX, SearchDialog};
 pub use stage::ScreenStage;
 pub use variant_choice::{ItemQuestion, ItemQuestionRow};
@@ -295,6 +298,7 @@ impl Screen {
             ScreenStage::Search => self.key_on_search(key),
             ScreenStage::Receipts => self.key_on_receipts(view, key),
             ScreenStage::Customers => self.key_on_customers(view, key),
+            ScreenStage::QuickAdd => self.key_on_quick_add(key),
             ScreenStage::Count => self.key_on_count(key),
             ScreenStage::QuickKeys => self.key_on_quick_keys(key),
             ScreenStage::Report => self.key_on_report(key),
@@ -344,6 +348,8 @@ impl Screen {
                 return self.send_scanned(dialog.scanned(data));
             }
             ScreenStage::Sale => {}
+            // The refusal of the unknown barcode stays, so that those goods are not forgotten.
+            ScreenStage::QuickAdd => self.overlay.page = ScreenPage::Base,
             // A new item changes the total, so clear the typed amount.
             ScreenStage::Payment { begun: false } => self.entry.clear(),
             ScreenStage::Report if view.mode == TillMode::Selling => self.overlay.page = ScreenPage::Base,

@@ -55,6 +55,10 @@ impl Deref for ScreenTexts {
 }
 
 impl ScreenTexts {
+    pub(crate) fn return_reason(&self, reason: domain::returns::ReturnReason) -> String {
+        self.tr(&format!("reason-{}", domain::word::word_of(&reason).replace('_', "-")))
+    }
+
     pub fn new(language: Language) -> ScreenTexts {
         ScreenTexts::with_promotions(language, PromotionTexts::default())
     }

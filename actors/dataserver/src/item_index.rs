@@ -15,7 +15,6 @@ use std::sync::Arc;
 use domain::barcode;
 use domain::item::variant::{ItemFacet, VARIANTS_MAX, sort_variants};
 use domain::money::Price;
-use domain::promotion::PromotionGoods;
 use domain::search::{SearchText, in_alphabet_order, sort_key};
 use indexmap::IndexMap;
 use link::datasets::{DatasetRow, encoded};
@@ -356,7 +355,7 @@ impl ItemMatcher<'_> {
         let is_in_range = (code_prefix.is_empty() || code.starts_with(code_prefix))
             && (after_code.is_empty() || code > after_code.as_str());
         let is_in_group =
-            group.is_empty() || entry.group.as_ref().is_some_and(|own| PromotionGoods::is_below(own, group));
+            group.is_empty() || entry.group.as_ref().is_some_and(|own| domain::item::group::is_within(own, group));
         if !is_in_range || !is_in_group {
             return None;
         }

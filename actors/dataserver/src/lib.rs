@@ -38,6 +38,7 @@ mod schedule;
 pub mod sections;
 mod tax_classes;
 pub mod tree;
+mod unknown_barcodes;
 
 use std::sync::LazyLock;
 

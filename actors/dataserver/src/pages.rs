@@ -13,6 +13,9 @@ mod group_rename;
 mod groups;
 pub mod imports;
 mod item;
+mod item_merge;
+mod item_preview;
+mod item_stock;
 mod item_tabs;
 pub mod items;
 mod options;
@@ -55,6 +58,7 @@ pub struct CatalogueState {
     pub imports: watch::Receiver<ImportReport>,
     /// The folder of files that are being imported.
     pub data: Arc<PathBuf>,
+    pub stock: Arc<dyn program::items::ItemStock>,
 }
 
 impl AppState for CatalogueState {
@@ -80,9 +84,9 @@ const MENU: [MenuItem; 8] = [
         label: "products-menu",
         right: ViewCatalogue,
         group: MenuGroup::Items,
-        position: 12,
+        position: 11,
     },
-    MenuItem { href: groups::PATH, label: "groups-menu", right: ViewCatalogue, group: MenuGroup::Items, position: 15 },
+    MenuItem { href: groups::PATH, label: "groups-menu", right: ViewCatalogue, group: MenuGroup::Items, position: 20 },
     MenuItem {
         href: barcode_rules::PATH,
         label: "barcodes-menu",
@@ -110,7 +114,7 @@ const MENU: [MenuItem; 8] = [
         label: "loyalty-menu",
         right: ChangeCatalogue,
         group: MenuGroup::Customers,
-        position: 25,
+        position: 20,
     },
 ];
 
@@ -139,6 +143,9 @@ fn routes() -> Vec<GuardedRoute> {
         post(pictures::REMOVE, Some(ChangeCatalogue), |route| route.to(pictures::remove)),
         get(items::PATH, Some(ChangeCatalogue), |route| route.to(items::page)),
         post(items::PATH, Some(ChangeCatalogue), |route| route.to(items::save)),
+        post(item_preview::PATH, Some(ChangeCatalogue), |route| route.to(item_preview::panels)),
+        get(item_merge::PATH, Some(ChangeCatalogue), |route| route.to(item_merge::page)),
+        post(item_merge::PATH, Some(ChangeCatalogue), |route| route.to(item_merge::submit)),
         post("/catalogue/undo", Some(ChangeCatalogue), |route| route.to(undo::item_or_settings)),
         post("/tills/people/undo", Some(ChangePeople), |route| route.to(undo::cashier)).for_stores(),
         get(people::PATH, Some(ChangePeople), |route| route.to(people::page)).for_stores(),

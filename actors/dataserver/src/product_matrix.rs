@@ -38,6 +38,13 @@ pub(crate) struct ProductMatrix {
     pub(crate) rows: Vec<VariantRow>,
 }
 
+/// Makes an EAN-13 for an item. It follows from the item's code, so it is the same on a second try.
+pub(crate) fn own_barcode(code: &str) -> Option<String> {
+    let serial = Uuid::new_v5(&Uuid::nil(), code.as_bytes()).as_u128() % 10_000_000_000;
+    let payload = format!("{OWN_BARCODE_PREFIX}{serial:010}");
+    expected_check_digit(&format!("{payload}0")).map(|digit| format!("{payload}{digit}"))
+}
+
 fn commonest_price(variants: &[Item]) -> Option<Price> {
     let mut prices = Vec::from_iter(variants.iter().map(|variant| variant.price));
     prices.sort_unstable();
@@ -132,12 +139,10 @@ impl ProductMatrix {
         }
     }
 
-    /// Gives a barcode to each row that has none. It follows from the row's code, so it is the same on a second try.
+    /// Gives a barcode to each row that has none.
     pub(crate) fn fill_barcodes(&mut self) {
         for row in self.rows.iter_mut().filter(|row| row.barcodes.is_empty()) {
-            let serial = Uuid::new_v5(&Uuid::nil(), row.code.as_bytes()).as_u128() % 10_000_000_000;
-            let payload = format!("{OWN_BARCODE_PREFIX}{serial:010}");
-            row.barcodes.extend(expected_check_digit(&format!("{payload}0")).map(|digit| format!("{payload}{digit}")));
+            row.barcodes.extend(own_barcode(&row.code));
         }
     }
 

@@ -9,9 +9,9 @@ mod blocks;
 pub(crate) mod due;
 pub mod edits;
 mod former_operators;
-mod groups;
 pub(crate) mod imports;
 pub mod log;
+pub(crate) mod merges;
 pub(crate) mod operators;
 mod settings;
 

@@ -30,7 +30,12 @@ const MAILBOX: usize = 64;
 const PRICES_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Add the publisher, and return the catalogue's pages. `published` tells other processes about a new dataset version.
-pub fn register(context: &mut NodeContext, published: Notifier, items_in_use: ItemsInUse) -> (Pages, RecordImporter) {
+pub fn register(
+    context: &mut NodeContext,
+    published: Notifier,
+    items_in_use: ItemsInUse,
+    stock: Arc<dyn program::items::ItemStock>,
+) -> (Pages, RecordImporter) {
     let bells = [context.datasets_changed.clone(), published];
     let bell = Arc::new(move || bells.iter().for_each(Notifier::notify));
     let importer = add_publisher(&mut context.tree, &context.database, &context.clock, bell, Some(items_in_use));
@@ -44,11 +49,12 @@ pub fn register(context: &mut NodeContext, published: Notifier, items_in_use: It
         context.tree.child(follower);
     }
     let change = PublisherHandle::of(&importer.publisher);
+    crate::unknown_barcodes::register(context, change.put_items.clone());
     let imports = importer.ports.imports.subscribe();
     let reader = context.database.reader.clone();
     let data = Arc::new(context.folder.clone());
     let index = ItemIndex::new(reader.clone());
-    (pages(CatalogueState { reader, index, change, imports, data }), importer)
+    (pages(CatalogueState { reader, index, change, imports, data, stock }), importer)
 }
 
 /// Add the publisher alone. It calls `bell` after each change. Also returns the progress of imports.

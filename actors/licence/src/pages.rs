@@ -27,7 +27,7 @@ const STATUS: &str = banner::LICENCE_PAGE;
 const STORES: &str = "/licence/stores";
 const MACHINES: &str = "/licence/machines";
 const MENU: [MenuItem; 1] =
-    [MenuItem { href: STATUS, label: "licence-title", right: ViewStores, group: MenuGroup::Settings, position: 40 }];
+    [MenuItem { href: STATUS, label: "licence-title", right: ViewStores, group: MenuGroup::Settings, position: 11 }];
 const TABS: [(&str, &str); 3] = [(STATUS, "pool-status"), (STORES, "pool-stores"), (MACHINES, "pool-machines")];
 
 type ViewerPage = Page<ViewStores, LicenceAuthority>;

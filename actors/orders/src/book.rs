@@ -19,7 +19,7 @@ use crate::records::{self, OrderStage};
 use crate::{customers, reservations};
 
 #[derive(Debug)]
-pub(crate) enum OrderBookError {
+pub enum OrderBookError {
     Invalid(Vec<ValidationError>),
     /// The order's own rules forbid it, as they would at a till.
     Refused(SaleError),

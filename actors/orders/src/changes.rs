@@ -196,15 +196,20 @@ impl OrderBook {
         store: StoreId,
         request: &OrderRequest,
     ) -> Result<CustomerOrder, OrderBookError> {
+        let known_customer = (self.find_customer)(request.customer.to_contact()).await;
         let now = self.now_at(store.as_str());
         let transaction = self.begin().await?;
         let before = records::get(&transaction, id).await?.ok_or(OrderBookError::Unknown)?;
-        let customer = if request.customer.id.is_empty() { &before.terms.customer } else { &request.customer };
-        let catalogue = OrderCatalogue::read(&transaction, store, now, &request.lines, &customer.id).await?;
+        let is_same_person = customers::is_same_person(&before.terms.customer, &request.customer);
+        let customer_id = match &request.customer.id {
+            _ if is_same_person => before.terms.customer.id.clone(),
+            asked if *asked != before.terms.customer.id && !asked.is_empty() => asked.clone(),
+            _ => known_customer.unwrap_or_default(),
+        };
+        let catalogue = OrderCatalogue::read(&transaction, store, now, &request.lines, &customer_id).await?;
         let mut terms = catalogue.terms(request, Some(&before))?;
-        if terms.customer.id.is_empty() {
-            terms.customer.id.clone_from(&before.terms.customer.id);
-        } else if terms.customer.id != before.terms.customer.id {
+        terms.customer.id = customer_id;
+        if !is_same_person {
             customers::identify(&transaction, &mut terms.customer, None).await?;
         }
         if terms == before.terms {

@@ -1,7 +1,6 @@
 //! Ties orders to their customers. An order has its own copy of the name and the contacts, for its papers and for
 //! searches. A till sends only the id, so the copy is filled in here, and it goes when the customer is erased.
 
-use std::cell::RefCell;
 use std::time::Duration;
 
 use db::trail::Redo;
@@ -25,7 +24,6 @@ use crate::{RECOVERY, records};
 /// This setting has the version of the customers up to which orders have followed them.
 const CURSOR: &str = "orders_follow_customers";
 const CHANGES_AT_ONCE: u64 = 1_000;
-const RETRY_INTERVAL: Duration = Duration::from_secs(60);
 const PAUSE: Duration = Duration::from_millis(50);
 /// An order with a customer has this key until the accounts have published them.
 const UNPUBLISHED: &str = "";
@@ -58,6 +56,17 @@ fn replace_customer(redo: &mut Redo, customer: &OrderCustomer) {
     }
 }
 
+/// Tells a corrected name or phone from an order that has passed to somebody else, with another name and contacts.
+pub(crate) fn is_same_person(before: &OrderCustomer, asked: &OrderCustomer) -> bool {
+    if !asked.id.is_empty() && asked.id != before.id {
+        return false;
+    }
+    let has_same_phone = !asked.phone.is_empty() && domain::loyalty::phone::same(&asked.phone, &before.phone);
+    let has_same_mail = !asked.email.is_empty() && asked.email.eq_ignore_ascii_case(&before.email);
+    let has_no_contact = asked.phone.is_empty() && asked.email.is_empty();
+    has_same_phone || has_same_mail || has_no_contact || domain::text::is_same_name(&asked.name, &before.name)
+}
+
 /// Gives the customer of a new order an id: the one that was asked for, the one `found` by their contacts, or a new one.
 pub(crate) async fn identify(
     db: &DatabaseTransaction,
@@ -79,13 +88,7 @@ pub(crate) async fn identify(
 
 impl OrderBook {
     pub(crate) fn customer_follower(self, published: &Notifier) -> ChildSpec<PeriodicTask> {
-        let published = published.clone();
-        let listener = RefCell::new(None);
-        PeriodicTask::spec("orders/customers", Duration::ZERO, PAUSE, async move || {
-            if let Some(mut changed) = listener.take() {
-                tokio::time::timeout(RETRY_INTERVAL, link::notifier::Listener::notified(&mut changed)).await.ok();
-            }
-            listener.replace(Some(published.listen()));
+        program::follower::follower("orders/customers", published, PAUSE, async move || {
             while self.follow_customers().await? {}
             Ok::<(), DbErr>(())
         })

@@ -33,16 +33,23 @@ pub mod rights;
 
 use std::sync::{Arc, LazyLock};
 
+use domain::customer_order::CustomerOrder;
+use domain::ids::StoreId;
 use link::requests::{CustomerOrdersRpc, Question, RequestForwarder, Undecoded};
 use program::feature::{NodeContext, Registration};
+use program::items::goods_follower;
 use program::recovery::FeatureRecovery;
 use runtime::reference::ActorRef;
 use runtime::spec::Strategy;
+use uuid::Uuid;
+use web::site::Site;
 use web::texts::Texts;
 
 use crate::book::OrderBook;
+pub use crate::book::OrderBookError;
 use crate::inquiries::UPSTREAM_TIMEOUT;
 use crate::ports::{CustomerFinder, OwedUntil, StockOnHand};
+pub use crate::pricing::OrderRequest;
 
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "orders",
@@ -53,6 +60,17 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
 };
 
 static TEXTS: LazyLock<Texts> = web::locales!("orders.ftl");
+
+/// Places an order at the head office that `site` belongs to. The same `id` again returns the same order.
+pub async fn place(
+    site: &Site,
+    who: &str,
+    id: Uuid,
+    store: StoreId,
+    request: &OrderRequest,
+) -> Result<CustomerOrder, OrderBookError> {
+    site.app_state::<OrderBook>().ok_or(OrderBookError::Unknown)?.place(who, id, store, request).await
+}
 
 /// Runs at the head office.
 pub fn register(
@@ -73,6 +91,9 @@ pub fn register(
     };
     context.tree.group("orders", Strategy::OneForOne).child(book.clone().history_task());
     context.tree.child(book.clone().customer_follower(published));
+    let following = book.clone();
+    let goods = goods_follower(context, "orders/goods", async move |change| Ok(following.follow_goods(change).await?));
+    context.tree.child(goods);
     context.apply.add(Arc::new(book.clone()));
     context.requests.route_spawned::<CustomerOrdersRpc>(book.clone());
     changes::take_part_in_restores(context, &book);

@@ -39,8 +39,8 @@ const INVOICES: &str = "/invoices";
 /// The parameter `format` asks for a paper with this word.
 const PDF: &str = "pdf";
 const MENU: [MenuItem; 2] = [
-    MenuItem { href: ORDERS, label: "menu-orders", right: ViewOrders, group: MenuGroup::Sales, position: 15 },
-    MenuItem { href: INVOICES, label: "menu-invoices", right: ViewOrders, group: MenuGroup::Sales, position: 16 },
+    MenuItem { href: ORDERS, label: "menu-orders", right: ViewOrders, group: MenuGroup::Sales, position: 20 },
+    MenuItem { href: INVOICES, label: "menu-invoices", right: ViewOrders, group: MenuGroup::Sales, position: 21 },
 ];
 
 /// Its handler has checked the right.

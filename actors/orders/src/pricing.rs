@@ -32,7 +32,7 @@ use crate::book::OrderBookError;
 
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct OrderRequest {
+pub struct OrderRequest {
     #[serde(default)]
     pub(crate) kind: CustomerOrderKind,
     /// The goods are kept and handed over here. It may be left out if there is only one store.

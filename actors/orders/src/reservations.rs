@@ -6,6 +6,7 @@ use db::filter::SqlFilter;
 use db::{Executor, QueryExt};
 use domain::customer_order::CustomerOrder;
 use domain::item::Item;
+use domain::item::merge::GoodsChange;
 use domain::quantity::Quantity;
 use link::datasets::read::by_keys;
 use messages::v1::catalogue::ITEMS;
@@ -14,6 +15,8 @@ use sea_orm::{DatabaseTransaction, DbErr, FromQueryResult};
 use uuid::Uuid;
 
 use crate::book::OrderBook;
+
+const ITEMS_AT_ONCE: usize = 500;
 
 #[derive(FromQueryResult)]
 struct ReservedSum {
@@ -37,7 +40,9 @@ pub(crate) async fn replace(transaction: &DatabaseTransaction, order: &CustomerO
     let delete = "DELETE FROM customer_order_reservation WHERE order_id = $1";
     db::sql(delete, [id.as_str().into()]).execute(transaction).await?;
     let insert = "INSERT INTO customer_order_reservation (order_id, item, store, quantity) VALUES ($1, $2, $3, $4)";
-    for (item, quantity) in of_order(order) {
+    let mut by_item = of_order(order);
+    program::items::successors(transaction).await?.fold(&mut by_item, |sum, more| *sum = *sum + more);
+    for (item, quantity) in by_item {
         let values =
             [id.as_str().into(), item.into(), order.terms.store.as_str().into(), quantity.thousandths().into()];
         db::sql(insert, values).execute(transaction).await?;
@@ -45,17 +50,16 @@ pub(crate) async fn replace(transaction: &DatabaseTransaction, order: &CustomerO
     Ok(())
 }
 
-/// Returns the ids of the orders that wait for an item which `is_meant`.
-pub(crate) async fn orders_with(db: &dyn Executor, is_meant: impl Fn(&str) -> bool) -> Result<BTreeSet<Uuid>, DbErr> {
-    #[derive(FromQueryResult)]
-    struct ReservedItem {
-        order_id: String,
-        item: String,
+/// Returns the ids of the orders that wait for one of these items.
+pub(crate) async fn orders_with(db: &dyn Executor, items: Vec<&str>) -> Result<BTreeSet<Uuid>, DbErr> {
+    let mut ids = Vec::<String>::new();
+    for items in items.chunks(ITEMS_AT_ONCE) {
+        let mut filter = SqlFilter::default();
+        filter.among("item", Some(items.to_vec()));
+        let select = format!("SELECT order_id FROM customer_order_reservation WHERE {}", filter.sql);
+        ids.extend(db::sql(select, filter.values).fetch_column::<String>(db).await?);
     }
-
-    let rows: Vec<ReservedItem> =
-        db::sql("SELECT order_id, item FROM customer_order_reservation", []).fetch_rows(db).await?;
-    Ok(rows.iter().filter(|row| is_meant(&row.item)).filter_map(|row| row.order_id.parse().ok()).collect())
+    Ok(ids.iter().filter_map(|id| id.parse().ok()).collect())
 }
 
 /// Lists them in the order of stores and items. Those of the same store and item are added up.
@@ -78,6 +82,18 @@ pub async fn list(db: &dyn Executor, wanted: ReservationFilter<'_>) -> Result<Ve
 }
 
 impl OrderBook {
+    /// An order stays as it was agreed, but it now waits for the goods of the item's successor.
+    pub(crate) async fn follow_goods(&self, change: &GoodsChange) -> Result<(), DbErr> {
+        let GoodsChange::Item(merge) = change else { return Ok(()) };
+        let transaction = self.begin().await?;
+        for id in orders_with(&transaction, vec![&merge.from.0]).await? {
+            if let Some(order) = crate::records::get(&transaction, id).await? {
+                replace(&transaction, &order).await?;
+            }
+        }
+        transaction.commit().await
+    }
+
     /// Returns how much of each item the store has beyond all that is reserved. That is negative if it has too little.
     /// Services are left out, since no stock is kept of them.
     pub(crate) async fn available(

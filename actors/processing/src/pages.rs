@@ -85,27 +85,27 @@ const SCANNED_AT_ONCE: usize = 20_000;
 
 const MENU: [MenuItem; 7] = [
     MenuItem { href: PATH, label: "accounts-menu", right: ViewAccounts, group: MenuGroup::Customers, position: 10 },
-    MenuItem { href: gift::PATH, label: "tab-gift", right: ViewAccounts, group: MenuGroup::Customers, position: 20 },
+    MenuItem { href: gift::PATH, label: "tab-gift", right: ViewAccounts, group: MenuGroup::Customers, position: 30 },
     MenuItem {
         href: requests::PATH,
         label: "tab-requests",
         right: ViewAccounts,
         group: MenuGroup::Customers,
-        position: 40,
+        position: 11,
     },
     MenuItem {
         href: import::PATH,
         label: "tab-import",
         right: ChangeAccounts,
         group: MenuGroup::Customers,
-        position: 50,
+        position: 12,
     },
     MenuItem {
         href: lists::BUDGETS,
         label: "tab-budgets",
         right: ViewAccounts,
         group: MenuGroup::Promotions,
-        position: 40,
+        position: 13,
     },
     MenuItem {
         href: stores::PATH,

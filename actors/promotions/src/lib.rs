@@ -81,8 +81,8 @@ pub fn register(context: &mut NodeContext, published: Notifier) -> Registration 
         async move || task_book.retire(clock.trusted()).await,
     ));
     let task_book = book.clone();
-    let renames = program::items::group_follower(context, "promotions/groups", async move |rename| {
-        task_book.follow_rename(rename).await.map_err(|error| anyhow::anyhow!(error.english_message()))
+    let renames = program::items::goods_follower(context, "promotions/goods", async move |change| {
+        task_book.follow_goods(change).await.map_err(|error| anyhow::anyhow!(error.english_message()))
     });
     context.tree.child(renames);
     let events = follow_dataset::<events::PricesChanged>(context, "promotions/events");

@@ -57,10 +57,10 @@ const MENU: [MenuItem; 5] = [
         group: MenuGroup::Promotions,
         position: 10,
     },
-    MenuItem { href: TRIAL, label: "tab-trial", right: ViewCatalogue, group: MenuGroup::Promotions, position: 20 },
-    MenuItem { href: EXPLAIN, label: "tab-explain", right: ViewSales, group: MenuGroup::Promotions, position: 30 },
-    MenuItem { href: GROUPS, label: "tab-groups", right: ChangeCatalogue, group: MenuGroup::Promotions, position: 50 },
-    MenuItem { href: PRICES, label: "tab-prices", right: ViewCatalogue, group: MenuGroup::Items, position: 20 },
+    MenuItem { href: TRIAL, label: "tab-trial", right: ViewCatalogue, group: MenuGroup::Promotions, position: 11 },
+    MenuItem { href: EXPLAIN, label: "tab-explain", right: ViewSales, group: MenuGroup::Promotions, position: 12 },
+    MenuItem { href: GROUPS, label: "tab-groups", right: ChangeCatalogue, group: MenuGroup::Promotions, position: 14 },
+    MenuItem { href: PRICES, label: "tab-prices", right: ViewCatalogue, group: MenuGroup::Items, position: 30 },
 ];
 
 impl AppState for PromotionBook {

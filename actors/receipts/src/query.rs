@@ -4,14 +4,13 @@ use std::ops::RangeInclusive;
 
 use chrono::{Days, NaiveDate, NaiveTime, TimeDelta};
 use domain::hours::read_time;
-use domain::item::Item;
 use domain::search::SearchText;
 use domain::tender::TenderKind;
 use domain::validation::ValidationError;
 use domain::word::from_word;
 use domain::{require, validation_error};
-use link::datasets::read::{by_keys, items_with_barcode, scan};
-use messages::v1::catalogue::{FORMER_OPERATORS, FormerOperator, ITEMS, OPERATORS, Operator};
+use link::datasets::read::{items_with_barcode, scan};
+use messages::v1::catalogue::{FORMER_OPERATORS, FormerOperator, OPERATORS, Operator};
 use program::staff::{Staff, StaffMember, WorkTime};
 use sea_orm::{DatabaseConnection, DbErr};
 use serde::Deserialize;
@@ -178,13 +177,15 @@ async fn cashier_tenures(db: &DatabaseConnection, typed: &str) -> Result<Cashier
 }
 
 async fn item_filter(db: &DatabaseConnection, typed: &str) -> Result<ItemFilter, DbErr> {
-    if !by_keys::<Item>(db, ITEMS, [typed]).await?.is_empty() {
-        return Ok(ItemFilter::Code(typed.to_owned()));
+    let successors = program::items::successors(db).await?;
+    let of_item = |code: &str| ItemFilter::Codes(successors.codes_of(code).into_iter().map(str::to_owned).collect());
+    if !program::items::with_archived(db, &[typed]).await?.is_empty() {
+        return Ok(of_item(successors.current(typed)));
     }
     if typed.bytes().all(|byte| byte.is_ascii_digit())
         && let [scanned] = items_with_barcode(db, typed).await?.as_slice()
     {
-        return Ok(ItemFilter::Code(scanned.code.0.clone()));
+        return Ok(of_item(&scanned.code.0));
     }
     Ok(ItemFilter::Text(SearchText::new(typed)))
 }

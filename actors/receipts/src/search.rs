@@ -51,8 +51,8 @@ pub(crate) type CashierTenures = BTreeMap<String, Vec<RangeInclusive<i64>>>;
 
 #[derive(Clone, Debug)]
 pub(crate) enum ItemFilter {
-    /// An item in the catalogue has this code.
-    Code(String),
+    /// An item in the catalogue has these codes: its own, and those that it had before.
+    Codes(Vec<String>),
     /// A code, or words that a name has.
     Text(SearchText),
 }
@@ -187,7 +187,7 @@ impl ReceiptFilter {
             self.vat.map(|rate| SearchClause::one_of(IndexField::Vat, [rate.number()])),
             self.group.as_ref().map(|group| SearchClause::one_of(IndexField::Group, [group])),
             self.goods.as_ref().map(|goods| match goods {
-                ItemFilter::Code(code) => SearchClause::item_code(code),
+                ItemFilter::Codes(codes) => SearchClause::item_codes(codes),
                 ItemFilter::Text(words) => SearchClause::item_words(words),
             }),
         ];
@@ -196,7 +196,10 @@ impl ReceiptFilter {
 
     /// Returns the texts that every receipt that is sought contains.
     fn texts(&self) -> Vec<&str> {
-        let code = if let Some(ItemFilter::Code(code)) = &self.goods { Some(code) } else { None };
+        let code = match &self.goods {
+            Some(ItemFilter::Codes(codes)) if codes.len() == 1 => codes.first(),
+            _ => None,
+        };
         let texts = [code, self.card.as_ref(), self.group.as_ref()].into_iter().flatten().map(String::as_str);
         // The forms of one phone differ in what stands before its national digits.
         let only_number = self.customers.as_ref().filter(|numbers| numbers.len() == 1).map(|numbers| &numbers[0]);
@@ -218,7 +221,7 @@ impl ReceiptFilter {
         let lines = || receipt.lines.iter().filter(|line| !line.voided || self.kind == "with_voids");
         let is_goods = |line: &ReceiptLine| match &self.goods {
             None => true,
-            Some(ItemFilter::Code(code)) => line.code.0 == *code,
+            Some(ItemFilter::Codes(codes)) => codes.contains(&line.code.0),
             Some(ItemFilter::Text(text)) => has_words(&line.code.0, &line.name, text),
         };
         let is_by_cashier = |cashiers: &CashierTenures| {

@@ -31,7 +31,7 @@ use crate::chain::menus::{CHAIN_KEY, StoreMenuRow, read_row, store_key};
 use crate::compat::EarlierMenu;
 use crate::menu::{DISHES_MAX, Menu};
 use crate::pricing::{PricingRules, read_promotions};
-use crate::setup::{EntryFinder, MenuContent, MenuEntry, RestaurantSetup, follow_rename};
+use crate::setup::{EntryFinder, MenuContent, MenuEntry, RestaurantSetup, follow_goods, follow_parts};
 use crate::store::{ONLY, OrderStore, RowKind, WriteBatch};
 use crate::wire::version;
 
@@ -294,21 +294,22 @@ impl Handle<PutSetup> for MenuKeeper {
     }
 }
 
-/// Returns the task that renames groups in the store's own menu.
-pub(crate) fn group_follower(
+/// Returns the task that makes the store's own menu follow the catalogue.
+pub(crate) fn goods_follower(
     context: &NodeContext,
     menu: watch::Receiver<Arc<PublishedMenu>>,
     keeper: ActorRef<PutSetup>,
 ) -> ChildSpec<PeriodicTask> {
     let reader = context.database.reader.clone();
-    program::items::group_follower(context, "restaurant/groups", async move |rename| {
+    program::items::goods_follower(context, "restaurant/goods", async move |change| {
         let published = menu.borrow().clone();
         let mut setup = published.setup.clone();
         // A changed menu would count as the store's own again, in place of the chain's.
         if published.is_own {
-            follow_rename(&reader, &mut setup.entries, rename).await?;
+            follow_goods(&reader, &mut setup.entries, change).await?;
+            follow_parts(&mut setup.groups, change);
         }
-        if setup.entries != published.setup.entries {
+        if setup != published.setup {
             keeper.ask(PutSetup(setup)).await??;
         }
         Ok(())

@@ -16,7 +16,7 @@ pub const RESERVATIONS_ITEM: MenuItem = MenuItem {
     label: "reservations-title",
     right: ServeGuests,
     group: MenuGroup::Restaurant,
-    position: 12,
+    position: 20,
 };
 pub const ORDERS_ITEM: MenuItem =
-    MenuItem { href: ORDERS, label: "online-title", right: ServeGuests, group: MenuGroup::Restaurant, position: 14 };
+    MenuItem { href: ORDERS, label: "online-title", right: ServeGuests, group: MenuGroup::Restaurant, position: 30 };

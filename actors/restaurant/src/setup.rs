@@ -21,7 +21,7 @@ pub use self::content::entry_mut;
 pub use self::content::{MenuContent, Modifier, ModifierGroup};
 pub use self::entry::EntryFinder;
 pub use self::entry::{ALL_ITEMS, MenuEntry, NONE};
-pub use self::renames::follow_rename;
+pub use self::renames::{follow_goods, follow_parts};
 pub(crate) use self::rooms::table_names;
 pub use self::rooms::{PLAN_HEIGHT, PLAN_WIDTH, Room, TABLES_MAX, TablePlace};
 pub use self::schedule::{MenuDay, ServingTimes};

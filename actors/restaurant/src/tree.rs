@@ -95,7 +95,7 @@ pub fn register(
 
     let keeper = ChildSpec::new("restaurant/menu", "menu_keeper", move || MenuKeeper::open(menu_ports.clone()));
     let keeper = context.tree.group("restaurant", Strategy::OneForOne).child(keeper);
-    let renames = menu_keeper::group_follower(context, menu.clone(), keeper.reference());
+    let renames = menu_keeper::goods_follower(context, menu.clone(), keeper.reference());
     let tree = &mut context.tree;
     tree.child(renames);
     let server = tree

@@ -60,15 +60,15 @@ pub fn pages(state: ScalesState) -> Pages {
 }
 
 const MENU: [MenuItem; 4] = [
-    MenuItem { href: prices::PATH, label: prices::TITLE, right: ViewStores, group: MenuGroup::Items, position: 30 },
-    MenuItem { href: scales::PATH, label: scales::TITLE, right: ViewStores, group: MenuGroup::Items, position: 40 },
-    MenuItem { href: labels::PATH, label: labels::TITLE, right: OperateScales, group: MenuGroup::Items, position: 50 },
+    MenuItem { href: prices::PATH, label: prices::TITLE, right: ViewStores, group: MenuGroup::Items, position: 32 },
+    MenuItem { href: scales::PATH, label: scales::TITLE, right: ViewStores, group: MenuGroup::Items, position: 43 },
+    MenuItem { href: labels::PATH, label: labels::TITLE, right: OperateScales, group: MenuGroup::Items, position: 41 },
     MenuItem {
         href: printing::PATH,
         label: printing::TITLE,
         right: OperateScales,
         group: MenuGroup::Items,
-        position: 55,
+        position: 40,
     },
 ];
 

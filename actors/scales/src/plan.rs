@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use devices::label_scale::{BarcodeValue, ItemUnit, ScaleCapabilities, ScaleItem, ScaleItemRefusal};
 use domain::ids::ItemCode;
+use domain::item::group::is_within;
 use domain::money::Money;
 use domain::quantity::{Measure, Quantity};
 use domain::rounding::line_amount;
@@ -136,7 +137,7 @@ impl<'a> DepartmentIndex<'a> {
 
     fn include(&self, item: &Item) -> bool {
         (self.groups.is_empty() && self.items.is_empty())
-            || item.group.as_deref().is_some_and(|group| self.groups.contains(group))
+            || item.group.as_deref().is_some_and(|own| self.groups.iter().any(|group| is_within(own, group)))
             || self.items.contains(&item.code)
     }
 }

@@ -10,3 +10,4 @@ pub mod list;
 pub mod printers;
 pub(crate) mod search;
 mod sent_jobs;
+pub mod sheets;

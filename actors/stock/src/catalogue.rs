@@ -61,6 +61,7 @@ impl Stock {
             let changed = encoded::changes(&transaction, ITEMS, indexed, STEP_ITEMS).await?;
             remove_from_index(&transaction, &changed).await?;
             add_to_index(&transaction, &changed).await?;
+            crate::merges::index_successors(&transaction).await?;
             settings::write(&transaction, VERSION, changed.last().map_or(head, |row| row.version).to_string()).await?;
             transaction.commit().await?;
         }
@@ -69,7 +70,6 @@ impl Stock {
 
     /// Renames a group in the margins, and in the index's archived items.
     pub(crate) async fn follow_rename(&self, rename: &GroupRename) -> Result<(), StockError> {
-        self.index_catalogue().await?;
         let select = format!("SELECT DISTINCT item_group FROM stock_item WHERE NOT {ON_SALE}");
         for old in db::sql(select, []).fetch_column::<String>(&self.database.reader).await? {
             let Some(new) = rename.applied_to(&old) else { continue };

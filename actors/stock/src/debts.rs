@@ -231,6 +231,16 @@ pub(crate) async fn void_again(change: &StockTransaction, who: &str, id: i64) ->
     Ok(())
 }
 
+impl Stock {
+    /// Enters a payment or another entry on a supplier's account, and returns its id.
+    pub async fn enter_debt(&self, who: &str, supplier: &str, new: NewDebtEntry) -> Result<i64, StockError> {
+        let change = self.begin().await?;
+        let id = change.enter_debt(who, supplier, new).await?;
+        change.transaction.commit().await?;
+        Ok(id)
+    }
+}
+
 impl StockTransaction {
     /// Returns the id of the entry.
     pub(crate) async fn enter_debt(&self, who: &str, supplier: &str, new: NewDebtEntry) -> Result<i64, StockError> {

@@ -23,9 +23,11 @@ pub mod commands;
 pub mod debts;
 pub mod documents;
 mod invoice;
+mod item_form;
 mod leaps;
 mod ledger;
 mod locks;
+mod merges;
 mod metrics;
 mod needs;
 mod offers;
@@ -62,7 +64,7 @@ use domain::validation::ValidationError;
 use link::requests::Question;
 use program::events::EventPublisher;
 use program::feature::{NodeContext, Registration};
-use program::items::group_follower;
+use program::items::goods_follower;
 use program::recovery::FeatureRecovery;
 use runtime::clock::{Clock, ClockGuard};
 use runtime::periodic_task::PeriodicTask;
@@ -118,9 +120,8 @@ pub fn register(context: &mut NodeContext, ports: StockPorts, follows: bool) -> 
         let stock = backend.stock.clone();
         context.tree.child(ClockGuard::after_leaps("stock/leaps", async move |leap| stock.redate_after(leap).await));
         let stock = backend.stock.clone();
-        let renames =
-            group_follower(context, "stock/groups", async move |rename| Ok(stock.follow_rename(rename).await?));
-        context.tree.child(renames);
+        let goods = goods_follower(context, "stock/goods", async move |change| Ok(stock.follow_goods(change).await?));
+        context.tree.child(goods);
     }
     Ok(Some(pages::at_office(backend).with_list(pages::SUPPLIER_AREA)))
 }

@@ -44,6 +44,16 @@ pub(crate) struct ItemNeed {
 }
 
 impl ItemNeed {
+    /// Adds what is known under an earlier code of the item.
+    fn add_former(&mut self, former: ItemNeed) {
+        self.need.stock = self.need.stock + former.need.stock;
+        self.need.used = self.need.used + former.need.used;
+        self.need.sent = self.need.sent + former.need.sent;
+        self.need.coming = self.need.coming + former.need.coming;
+        self.due = self.due.into_iter().chain(former.due).min();
+        self.is_on_the_way |= former.is_on_the_way;
+    }
+
     /// Counts the days until the open order is due, or else until one that is placed today would be.
     pub(crate) fn days_to_delivery(&self, today: NaiveDate) -> i64 {
         self.due.map_or(self.need.lead_days, |due| (due - today).num_days().max(0))
@@ -62,6 +72,7 @@ pub(crate) async fn of_store(
     let days = observed_days(db, store, now).await?;
     add_usage(db, store, now.date_naive(), &mut needs).await?;
     add_incoming(db, store, &mut needs).await?;
+    program::items::successors(db).await?.fold(&mut needs, ItemNeed::add_former);
     for (item, reserved) in reservations::by_item(port, db, store, None).await? {
         needs.entry(item).or_default().need.reserved = reserved;
     }
@@ -110,9 +121,11 @@ async fn add_usage(
     let days = day_sums_sql("store = $1 AND day > $2");
     let text = format!(
         "SELECT item, {} AS used, {} AS sent FROM {days} AS days \
-         WHERE kind IN ('sale', 'return', 'ingredient', 'dispatch') GROUP BY item",
+         WHERE kind IN ('sale', 'return', 'dispatch') OR (kind = 'ingredient' AND {} = item) GROUP BY item",
         sum("-quantity"),
-        sum("CASE WHEN kind = 'dispatch' THEN -quantity ELSE 0 END")
+        sum("CASE WHEN kind = 'dispatch' THEN -quantity ELSE 0 END"),
+        // What an old code has handed over was not used up.
+        crate::merges::current_code_sql("days.item")
     );
     let since = today - Days::new(DEMAND_DAYS.unsigned_abs());
     for ItemUsage { item, used, sent } in db::sql(text, values![store, since]).fetch_rows(db).await? {

@@ -1,5 +1,6 @@
 //! The stock pages and their routes. The head office draws them, also for visitors of a store server that has a line.
 
+mod adjust;
 mod api;
 mod context;
 mod contributions;
@@ -61,6 +62,10 @@ use crate::stores::StockAtStore;
 const STOCK: &str = "/stock";
 const ITEM: &str = "/stock/item";
 const DOCUMENTS: &str = "/stock/documents";
+const DELIVERIES: &str = "/stock/deliveries";
+const PURCHASES: &str = "/stock/purchases";
+const COUNTS: &str = "/stock/counts";
+const ADJUST: &str = "/stock/adjust";
 const DOCUMENT: &str = "/stock/document";
 const LINES_FILE: &str = "/stock/document/file";
 const RECIPES: &str = "/stock/recipes";
@@ -87,18 +92,29 @@ const API_IMPORT: &str = "/api/v1/stock/documents/import";
 const API_IMPORT_STEP: &str = "/api/v1/stock/documents/import/{step}";
 const API_RECIPES: &str = "/api/v1/stock/recipes/import";
 const API_RECIPES_STEP: &str = "/api/v1/stock/recipes/import/{step}";
-static MENU: [MenuItem; 10] = [
+/// The first ten are the tabs of a relayed page, since a store of an earlier release passes on no others.
+static MENU: [MenuItem; 13] = [
     MenuItem { href: STOCK, label: "tab-stock", right: ViewQuantities, group: MenuGroup::Stock, position: 10 },
-    MenuItem { href: DOCUMENTS, label: "tab-documents", right: ViewQuantities, group: MenuGroup::Stock, position: 20 },
-    MenuItem { href: ORDERS, label: "tab-orders", right: ViewQuantities, group: MenuGroup::Stock, position: 30 },
-    MenuItem { href: WARNINGS, label: "tab-warnings", right: ViewQuantities, group: MenuGroup::Stock, position: 40 },
-    MenuItem { href: REPORTS, label: "tab-reports", right: ViewStock, group: MenuGroup::Stock, position: 50 },
-    MenuItem { href: SUPPLIERS, label: "tab-suppliers", right: ViewStock, group: MenuGroup::Stock, position: 60 },
-    MenuItem { href: DEBTS, label: "tab-debts", right: ViewDebts, group: MenuGroup::Stock, position: 62 },
-    MenuItem { href: RECIPES, label: "tab-recipes", right: ManageStock, group: MenuGroup::Stock, position: 65 },
-    MenuItem { href: MARGINS, label: "tab-margins", right: ChangeCatalogue, group: MenuGroup::Stock, position: 70 },
-    MenuItem { href: PERIODS, label: "tab-periods", right: ViewStock, group: MenuGroup::Stock, position: 80 },
+    MenuItem { href: DOCUMENTS, label: "tab-documents", right: ViewQuantities, group: MenuGroup::Stock, position: 13 },
+    MenuItem { href: ORDERS, label: "tab-orders", right: ViewQuantities, group: MenuGroup::Stock, position: 31 },
+    MenuItem { href: WARNINGS, label: "tab-warnings", right: ViewQuantities, group: MenuGroup::Stock, position: 11 },
+    MenuItem { href: REPORTS, label: "tab-reports", right: ViewStock, group: MenuGroup::Stock, position: 12 },
+    MenuItem { href: SUPPLIERS, label: "tab-suppliers", right: ViewStock, group: MenuGroup::Stock, position: 50 },
+    MenuItem { href: DEBTS, label: "tab-debts", right: ViewDebts, group: MenuGroup::Money, position: 41 },
+    MenuItem { href: RECIPES, label: "tab-recipes", right: ManageStock, group: MenuGroup::Stock, position: 15 },
+    MenuItem { href: MARGINS, label: "tab-margins", right: ChangeCatalogue, group: MenuGroup::Items, position: 31 },
+    MenuItem { href: PERIODS, label: "tab-periods", right: ViewStock, group: MenuGroup::Stock, position: 14 },
+    MenuItem {
+        href: DELIVERIES,
+        label: "tab-deliveries",
+        right: ViewQuantities,
+        group: MenuGroup::Stock,
+        position: 20,
+    },
+    MenuItem { href: PURCHASES, label: "tab-purchases", right: ViewQuantities, group: MenuGroup::Stock, position: 30 },
+    MenuItem { href: COUNTS, label: "tab-counts", right: ViewQuantities, group: MenuGroup::Stock, position: 40 },
 ];
+const RELAYED_TABS: usize = 10;
 
 /// The head office draws the pages from this.
 #[derive(Clone)]
@@ -209,6 +225,12 @@ fn routes() -> Vec<GuardedRoute> {
         .map_handler(layered)
         .for_stores(),
     ];
+    for path in [DELIVERIES, PURCHASES, COUNTS] {
+        let list = get(path, Some(ViewQuantities), |route| without_costs(route.to(listing::page)));
+        routes.push(list.for_stores().follows_switcher());
+    }
+    routes.push(get(ADJUST, Some(HandleGoods), |route| without_costs(route.to(adjust::page))).for_stores());
+    routes.push(post(ADJUST, Some(HandleGoods), |route| without_costs(route.to(adjust::act))).for_stores());
     routes.extend(api::routes());
     routes
 }

@@ -271,6 +271,15 @@ impl Stock {
         Ok(transaction.commit().await?)
     }
 
+    /// Sets the price that the chain expects to pay, until a delivery tells it better.
+    pub(crate) async fn put_cost(&self, item: &str, price: Option<Price>) -> Result<(), StockError> {
+        let transaction = self.begin().await?.transaction;
+        let row = values!["", item, None::<String>, price.map(Price::thousandths)];
+        bulk::write(&transaction, &LEARNED, row).await?;
+        self.note_setup(&transaction, SetupStep::Cost { item: item.to_owned(), price }).await?;
+        Ok(transaction.commit().await?)
+    }
+
     /// It holds from now on; what was sold before keeps its recipe.
     pub async fn put_recipe(&self, item: &str, recipe: Recipe) -> Result<(), StockError> {
         self.put_recipes(BTreeMap::from([(item.to_owned(), recipe)])).await

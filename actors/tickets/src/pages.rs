@@ -54,7 +54,7 @@ const MENU: [MenuItem; 8] = [
         label: "owed-title",
         right: ViewSales,
         group: MenuGroup::Tickets,
-        position: 80,
+        position: 71,
     },
     MenuItem { href: usher::PATH, label: "gate-title", right: AdmitGuests, group: MenuGroup::Tickets, position: 40 },
     MenuItem {
@@ -67,7 +67,7 @@ const MENU: [MenuItem; 8] = [
     MenuItem { href: halls::PATH, label: "halls-title", right: ManageTickets, group: MenuGroup::Tickets, position: 30 },
     MenuItem { href: setup::PATH, label: "setup-title", right: ManageTickets, group: MenuGroup::Tickets, position: 20 },
     MenuItem { href: sales::PATH, label: "sales-title", right: ViewSales, group: MenuGroup::Tickets, position: 70 },
-    MenuItem { href: tills::PATH, label: "tills-title", right: AdmitGuests, group: MenuGroup::Tickets, position: 50 },
+    MenuItem { href: tills::PATH, label: "tills-title", right: AdmitGuests, group: MenuGroup::Tickets, position: 41 },
 ];
 
 impl AppState for TicketServer {

@@ -201,6 +201,8 @@ impl Till {
                 till_state.record(&ReceiptInput::RemoveCustomer).await.map(|()| till_state.due_reply())
             }
             Do::Customer { number } => Box::pin(accounts.customer(till_state, &number)).await,
+            Do::ListGroups => Box::pin(crate::sale::unknown_goods::list_groups(till_state)).await,
+            Do::SellUnknown(goods) => Box::pin(self.sell_unknown(&goods)).await,
             Do::FindCustomers { text } => Box::pin(crate::customers::find(till_state, &text)).await,
             Do::AddCustomer { name, contact } => Box::pin(self.add_customer(&name, *contact)).await,
             Do::Park { name } => self.park(name).await,
@@ -306,6 +308,7 @@ fn changes_lines(command: &TillCommand) -> bool {
             | Do::RepeatLast
             | Do::CheckPrice { .. }
             | Do::Sell { .. }
+            | Do::SellUnknown(_)
             | Do::ChangeQuantity { .. }
             | Do::VoidLine { .. }
             | Do::Discount { .. }

@@ -27,6 +27,7 @@
 //!
 //! Must never: decide a price, a limit or a tax outside `domain`, or wait for the store in order to sell.
 
+mod best_sellers;
 pub mod catalogue;
 mod commands;
 mod counter;
@@ -53,6 +54,7 @@ mod training;
 mod upstream;
 mod view;
 
+pub use best_sellers::best_sellers;
 pub use counter::light::FiscalLight;
 pub use counter::refitting::Refit;
 pub use online::{MakeOnlineReceipt, OnlineReceiptError, TendOnlineShift};

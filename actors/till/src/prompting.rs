@@ -146,6 +146,7 @@ async fn approval_details(
             line.map(|line| (line.name.clone(), line.amount)).unzip()
         }
         Do::Sell { item: ItemChoice::Name(name), price, .. } => (Some(name.clone()), price.or(answers.price)),
+        Do::SellUnknown(goods) => (Some(goods.name.clone().unwrap_or_else(|| goods.group.clone())), Some(goods.price)),
         Do::Sell { item: ItemChoice::Code(code), price, .. } => {
             let item = till_state.goods().by_code(code).await.map_err(read_error)?;
             (Some(item.map_or_else(|| code.0.clone(), |item| item.name)), price.or(answers.price))

@@ -188,6 +188,10 @@ impl Till {
             draft.note(ReceiptEvent::Explained(Box::new(report)));
         }
         self.participants.price_return(&mut returned_lines, purpose).await?;
+        for line in &mut returned_lines {
+            let asked = lines.iter().find(|asked| Some(asked.line) == line.of_line);
+            line.traits.facts.return_reason = asked.and_then(|asked| asked.reason);
+        }
         returned_lines.extend(loads.into_iter().map(as_repeated_load));
         draft.decide(&ReceiptInput::Add(returned_lines)).map_err(refused)?;
 
@@ -288,11 +292,15 @@ pub(crate) async fn pick(
     lines.sort_by_key(|line| label_quantity != Some(line.quantity) && label_amount != Some(regular(line)));
     let picked = lines.iter().map(|line| {
         if line.mark.is_some() {
-            return ReturnLine { line: line.line, quantity: line.left() };
+            return ReturnLine { line: line.line, quantity: line.left(), reason: None };
         }
         let default_quantity =
             if line.unit == Unit::Piece && label_amount.is_none() { Quantity::ONE } else { line.left() };
-        ReturnLine { line: line.line, quantity: label_quantity.unwrap_or(default_quantity).min(line.left()) }
+        ReturnLine {
+            line: line.line,
+            quantity: label_quantity.unwrap_or(default_quantity).min(line.left()),
+            reason: None,
+        }
     });
     Ok(TillReply { picked: Some(picked.collect()), ..TillReply::default() })
 }

@@ -16,5 +16,6 @@ pub(crate) mod selling;
 pub(crate) mod stock;
 pub(crate) mod taxes;
 pub(crate) mod unit_codes;
+pub(crate) mod unknown_goods;
 pub(crate) mod vat_rates;
 pub(crate) mod whole;

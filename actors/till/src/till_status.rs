@@ -311,6 +311,7 @@ impl TillStatus {
                 self.count_credits(day, receipt);
                 if let Some(linked) = &mut self.linked {
                     linked.offset = Some(receipt.tendered_as(TenderKind::Exchange));
+                    linked.keep_points(receipt.carried_burn().map_or(Money::ZERO, |burn| burn.taken.amount));
                 }
             }
             ReceiptEvent::AccountRefused { operation, may_hold: true, .. } => self.release(*operation),

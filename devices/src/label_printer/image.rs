@@ -31,6 +31,28 @@ pub struct PlacedBarcode {
 }
 
 impl LabelImage {
+    /// Returns all its dots, row by row. True is black.
+    pub fn dots(&self) -> Vec<bool> {
+        let mut dots = vec![false; self.width * self.height];
+        let mut blacken = |x: usize, y: usize| {
+            if x < self.width && y < self.height {
+                dots[y * self.width + x] = true;
+            }
+        };
+        for bitmap in &self.bitmaps {
+            for (index, _) in bitmap.dots.iter().enumerate().filter(|(_, is_black)| **is_black) {
+                blacken(bitmap.left + index % bitmap.width, bitmap.top + index / bitmap.width);
+            }
+        }
+        if let Some(PlacedBarcode { left, top, height, module_width, barcode }) = &self.barcode {
+            let modules = barcode.modules();
+            for x in (0..modules.len() * module_width).filter(|x| modules[x / module_width]) {
+                (*top..top + height).for_each(|y| blacken(left + x, y));
+            }
+        }
+        dots
+    }
+
     /// Draws the same dots for a screen.
     pub fn svg(&self) -> String {
         let mut path = String::new();

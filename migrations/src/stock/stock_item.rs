@@ -14,4 +14,6 @@ pub struct Model {
     pub barcodes: String,
     pub deposit: Option<String>,
     pub product: Option<String>,
+    /// The item was merged, and this one stands for it today.
+    pub successor: Option<String>,
 }

@@ -119,6 +119,17 @@ fn points_of_exchanged_goods_do_not_pay_for_the_new_ones() {
 }
 
 #[test]
+fn points_that_paid_for_exchanged_goods_pay_for_the_new_ones_and_come_back_with_them() {
+    let spent = [earned(json!({}), "150"), goods(2), card(ANNA), burn("150"), cash("b", "5")].concat();
+    let exchange = step(json!({"do": "exchange", "of": "@b", "lines": []}));
+    let all_points = step(json!({"do": "burn", "expect": {"due": "0.00"}}));
+    let finish = json!({"do": "pay", "id": "c", "tender": "cash", "amount": "0", "expect": {"receipt.total": "50.00"}});
+    let undone = [burn("100"), step(json!({"do": "give_back"}))].concat();
+    let swap = [exchange, goods(2), card(ANNA), undone, all_points, step(finish), has(ANNA, "5")].concat();
+    check(&[spent, swap, back("c", 2, "150"), has(ANNA, "150")].concat());
+}
+
+#[test]
 fn the_first_customer_of_a_store_that_has_just_started_is_known() {
     check(&[rules(json!({}), json!({})), open_till("S2", 1), card(ANNA), goods(1), cash("a", "60")].concat());
 }

@@ -67,7 +67,7 @@ fn account_name(page: &BooksPage, key: &AccountKey) -> String {
 static MENU: [MenuItem; 3] = [
     MenuItem { href: summary::PATH, label: "summary-menu", right: ViewSales, group: MenuGroup::Money, position: 10 },
     MenuItem { href: tax_return::PATH, label: "return-menu", right: ViewSales, group: MenuGroup::Money, position: 30 },
-    MenuItem { href: payouts::PATH, label: "payouts-menu", right: ViewSales, group: MenuGroup::Money, position: 50 },
+    MenuItem { href: payouts::PATH, label: "payouts-menu", right: ViewSales, group: MenuGroup::Money, position: 21 },
 ];
 
 pub fn register(

@@ -109,7 +109,7 @@ async fn item_sales(page: &PanelPage, topic: &ItemTopic) -> Result<Contribution,
         Panel { position: 30, title: page.tr("item-sales"), empty: page.tr("home-no-sales"), ..Panel::default() };
     if sold.iter().any(|day| day.net != 0) {
         let point = |day| {
-            let net = sold.iter().find(|sold| sold.business_day == day).map_or(0, |sold| sold.net);
+            let net = sold.iter().filter(|sold| sold.business_day == day).map(|sold| sold.net).sum();
             ChartPoint { label: page.l10n.short_day(day), amount: Some(Money::from_minor(net)), before: None }
         };
         let points = Vec::from_iter(first.iter_days().take_while(|day| *day <= today).map(point));

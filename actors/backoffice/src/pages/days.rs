@@ -51,7 +51,7 @@ pub fn pages(days: BusinessDaysState) -> Pages {
 }
 
 const MENU: [MenuItem; 1] =
-    [MenuItem { href: PATH, label: "days-menu", right: ViewStores, group: MenuGroup::Sales, position: 40 }];
+    [MenuItem { href: PATH, label: "days-menu", right: ViewStores, group: MenuGroup::Sales, position: 33 }];
 
 fn routes() -> Vec<GuardedRoute> {
     vec![get(PATH, Some(ViewStores), |route| route.to(page)), post(PATH, Some(CloseDays), |route| route.to(close))]

@@ -32,6 +32,7 @@ const KIND: ReportParameter = ReportParameter {
         "journal_broken",
         "settled_late",
         "refund_failed",
+        "unknown_barcode",
     ],
 };
 

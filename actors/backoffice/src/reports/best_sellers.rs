@@ -1,7 +1,7 @@
 //! Finds the items with the highest net sales.
 //!
 //! Adding up weeks of a whole chain takes longer than a page may, so the latest rankings are kept in `sales_chain`
-//! under their last day. There `counted` is the number of receipts that a ranking was made from.
+//! under their last day. There `counted` is the [`stamp`] of what a ranking was made from.
 
 use chrono::{Days, NaiveDate};
 use db::database::Database;
@@ -12,7 +12,7 @@ use web::contributions::PANEL_ROWS_MAX;
 use web::report::ReportArguments;
 
 use super::rows::within;
-use super::sales::{ItemNetSales, chain_sales};
+use super::sales::{ItemNetSales, chain_sales, under_current_codes};
 use super::sum_columns::SumsSchema;
 use super::sums::{DaySources, days};
 use crate::summing::SALES_CHAIN;
@@ -22,6 +22,12 @@ const RANKED_DAYS: [u32; 2] = [7, 28];
 
 fn ranking_name(day_count: i64) -> String {
     format!("best_of_{day_count}_days")
+}
+
+/// It grows with every receipt, and with every merge of items.
+async fn stamp(database: &dyn Executor, sources: &DaySources) -> Result<i64, DbErr> {
+    let merges = link::datasets::version(database, messages::v1::catalogue::MERGED_ITEMS).await?;
+    Ok(sources.chained_receipts.saturating_add_unsigned(merges))
 }
 
 /// Returns up to [`PANEL_ROWS_MAX`] items, the largest first.
@@ -43,7 +49,9 @@ async fn stored_ranking(
     let name = ranking_name((period.last_day() - period.first_day()).num_days() + 1);
     let select = "SELECT key AS code, sales AS net FROM sales_chain \
                   WHERE summed_by = $1 AND business_day = $2 AND counted = $3 ORDER BY sales DESC, key";
-    db::sql(select, [name.into(), period.last_day().into(), sources.chained_receipts.into()]).fetch_rows(database).await
+    db::sql(select, [name.into(), period.last_day().into(), stamp(database, sources).await?.into()])
+        .fetch_rows(database)
+        .await
 }
 
 async fn rank(
@@ -61,15 +69,20 @@ async fn rank(
     } else {
         sold.and_where(Expr::col("business_day").is_in(others)).union(UnionType::All, chain_sales(chained));
     }
-    let best = Query::select()
+    let successors = program::items::successors(database).await?;
+    let mut best = Query::select()
         .expr(Expr::cust("code, CAST(SUM(net) AS BIGINT) AS net"))
         .from_subquery(sold, "sold")
         .group_by_col("code")
         .order_by("net", Order::Desc)
         .order_by("code", Order::Asc)
-        .limit(PANEL_ROWS_MAX as u64)
         .take();
-    let mut best: Vec<ItemNetSales> = best.fetch_rows(database).await?;
+    // Two codes of one item may be among the best only together.
+    if successors.is_empty() {
+        best.limit(PANEL_ROWS_MAX as u64);
+    }
+    let mut best = under_current_codes(best.fetch_rows(database).await?, &successors);
+    best.truncate(PANEL_ROWS_MAX);
     best.retain(|item| item.net > 0);
     Ok(best)
 }
@@ -85,7 +98,7 @@ pub(crate) async fn store_rankings(database: &Database, last_day: NaiveDate) -> 
         }
 
         let name = ranking_name(day_count.into());
-        let receipts = sources.chained_receipts;
+        let receipts = stamp(&database.reader, &sources).await?;
         let mut values = Vec::<Value>::new();
         for ItemNetSales { code, net } in rank(&database.reader, &period, sources).await? {
             values.extend([name.as_str().into(), last_day.into(), code.into(), "".into()]);

@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use chrono::NaiveDate;
 use db::QueryExt;
 use db::filter::SqlFilter;
+use domain::item::merge::Successors;
 use domain::tender::NamedWay;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
@@ -194,8 +195,21 @@ pub(crate) struct ItemDaySales {
     pub(crate) net: i64,
 }
 
-/// Returns the days in no order. One without sales of the item may be missing.
+/// Returns the days in no order. One without sales of the item may be missing, and one with sales under an earlier code
+/// comes several times.
 pub(crate) async fn item_days(
+    database: &DatabaseConnection,
+    arguments: &ReportArguments,
+    code: &str,
+) -> Result<Vec<ItemDaySales>, ReportError> {
+    let mut sold = Vec::new();
+    for code in program::items::successors(database).await?.codes_of(code) {
+        sold.extend(code_days(database, arguments, code).await?);
+    }
+    Ok(sold)
+}
+
+async fn code_days(
     database: &DatabaseConnection,
     arguments: &ReportArguments,
     code: &str,
@@ -246,13 +260,23 @@ pub(crate) async fn item_totals(
     codes: Vec<&str>,
 ) -> Result<Vec<ItemNetSales>, ReportError> {
     let mut filter = trading_days(arguments);
-    filter.among("t.code", Some(codes));
+    let successors = program::items::successors(database).await?;
+    filter.among("t.code", Some(codes.into_iter().flat_map(|code| successors.codes_of(code)).collect()));
     let select = format!(
         "SELECT t.code, CAST(SUM({JOINED_NET_SALES}) AS BIGINT) AS net FROM sales_store s CROSS JOIN sales_item t \
          WHERE {} GROUP BY t.code",
         filter.sql
     );
-    Ok(db::sql(select, filter.values).fetch_rows(database).await?)
+    Ok(under_current_codes(db::sql(select, filter.values).fetch_rows(database).await?, &successors))
+}
+
+/// Returns the largest first.
+pub(super) fn under_current_codes(sold: Vec<ItemNetSales>, successors: &Successors) -> Vec<ItemNetSales> {
+    let mut by_code = sold.into_iter().map(|item| (item.code, item.net)).collect();
+    successors.fold(&mut by_code, |net, more| *net += more);
+    let mut sold = Vec::from_iter(by_code.into_iter().map(|(code, net)| ItemNetSales { code, net }));
+    sold.sort_by_key(|item| std::cmp::Reverse(item.net));
+    sold
 }
 
 /// The amounts are in minor units.

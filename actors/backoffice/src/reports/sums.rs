@@ -214,6 +214,13 @@ async fn summed_in(
     for select in sums_queries(arguments, by, names, sources) {
         add_rows(&mut all, select.fetch_rows(snapshot).await?, by)?;
     }
+    program::items::successors(snapshot).await?.fold(&mut all, |sums, former| {
+        let name = std::mem::take(&mut sums.name);
+        sums.add(former);
+        if !name.is_empty() {
+            sums.name = name;
+        }
+    });
     // Each ticket is named after its seat, and none of those names fits their sum.
     if let Some(tickets) = all.get_mut(TICKET_CODE) {
         tickets.name.clear();

@@ -154,7 +154,25 @@ tap-all = Everything
 tap-exchange = Exchange
 tap-in-cash = All in cash
 tap-as-paid = As it was paid
-tap-back-left = { $left } can come back; { $sold } cost { $paid }
+refund-in-cash = Refund in cash
+refund-cash-note = It was not paid so, and may need a supervisor
+refund-credit-note = On a gift card, to spend at once
+refund-ways = Give it back
+refund-faulty = Faulty: kept out of stock
+refund-exchange = Another size, or something else?
+refund-bought = { $sold } bought at { $price }
+refund-hint = Scan an item, or tap its line
+refund-question = What is coming back?
+quick-add-and-sell = Add and sell
+quick-sell = Sell
+quick-change = Change
+quick-group = Group
+quick-add-note = It scans at every till from now on
+quick-amount-note = Just this once, without a name
+quick-unknown = { $barcode } is not in the catalogue. The owner's inbox will list it.
+quick-new = This barcode is new
+quick-button = Amount
+tap-best-sellers = Best sellers
 
 ## For customers
 tap-welcome = Welcome

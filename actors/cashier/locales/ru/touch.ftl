@@ -155,7 +155,25 @@ tap-all = Всё
 tap-exchange = Обменять
 tap-in-cash = Всё наличными
 tap-as-paid = Как было оплачено
-tap-back-left = Можно вернуть { $left }; за { $sold } уплачено { $paid }
+refund-in-cash = Вернуть наличными
+refund-cash-note = Платили иначе: может понадобиться старший
+refund-credit-note = На подарочную карту, можно тратить сразу
+refund-ways = Как вернуть деньги
+refund-faulty = Брак: на склад не вернётся
+refund-exchange = Другой размер или другой товар?
+refund-bought = Куплено { $sold } по { $price }
+refund-hint = Отсканируйте товар или нажмите на строку
+refund-question = Что возвращают?
+quick-add-and-sell = Добавить и продать
+quick-sell = Продать
+quick-change = Изменить
+quick-group = Группа
+quick-add-note = Будет читаться на всех кассах
+quick-amount-note = Один раз, без названия
+quick-unknown = { $barcode } нет в каталоге. Владелец увидит его во входящих.
+quick-new = Это новый штрихкод
+quick-button = Сумма
+tap-best-sellers = Ходовые
 
 ## For customers
 tap-welcome = Добро пожаловать

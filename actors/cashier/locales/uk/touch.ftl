@@ -155,7 +155,25 @@ tap-all = Усе
 tap-exchange = Обміняти
 tap-in-cash = Усе готівкою
 tap-as-paid = Як було сплачено
-tap-back-left = Можна повернути { $left }; за { $sold } сплачено { $paid }
+refund-in-cash = Повернути готівкою
+refund-cash-note = Платили інакше: може знадобитися старший
+refund-credit-note = На подарункову картку, можна витрачати одразу
+refund-ways = Як повернути гроші
+refund-faulty = Брак: на склад не повернеться
+refund-exchange = Інший розмір або інший товар?
+refund-bought = Куплено { $sold } по { $price }
+refund-hint = Відскануйте товар або натисніть на рядок
+refund-question = Що повертають?
+quick-add-and-sell = Додати й продати
+quick-sell = Продати
+quick-change = Змінити
+quick-group = Група
+quick-add-note = Зчитуватиметься на всіх касах
+quick-amount-note = Один раз, без назви
+quick-unknown = { $barcode } немає в каталозі. Власник побачить його у вхідних.
+quick-new = Це новий штрихкод
+quick-button = Сума
+tap-best-sellers = Ходові
 
 ## For customers
 tap-welcome = Ласкаво просимо

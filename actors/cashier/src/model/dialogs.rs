@@ -6,6 +6,7 @@ pub(crate) mod customers;
 mod help;
 mod lists;
 mod orders;
+pub(crate) mod quick_add;
 mod reports;
 mod waiting;
 
@@ -52,6 +53,7 @@ pub(super) fn dialog(
         (ScreenStage::List, ScreenPage::List(list)) => Some(lists::list(list, view, texts)),
         (ScreenStage::Back, ScreenPage::Back(dialog)) => Some(lists::return_lines(dialog, texts)),
         (ScreenStage::Search, ScreenPage::Search(search)) => Some(lists::search(search, texts)),
+        (ScreenStage::QuickAdd, ScreenPage::QuickAdd(dialog)) => Some(quick_add::dialog(dialog, texts)),
         (ScreenStage::Customers, ScreenPage::Customers(dialog)) => Some(customers::search(dialog, view, texts)),
         (ScreenStage::Receipts, ScreenPage::Receipts(dialog)) => Some(lists::receipts(dialog, texts)),
         (ScreenStage::QuickKeys, _) => Some(lists::quick_keys(screen, texts)),

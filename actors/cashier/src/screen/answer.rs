@@ -29,6 +29,9 @@ impl Screen {
         }
         let has_failed = answer.is_err();
         let effect = match answer {
+            Ok(TillReply { groups: Some(groups), .. }) => {
+                self.overlay.show_groups(groups).then_some(ScreenEffect::Bell)
+            }
             Ok(reply) => {
                 if by_digit {
                     self.typing.undo = undo_of(&original, &reply, &self.typing.parked_name);
@@ -50,6 +53,16 @@ impl Screen {
         if let Some(decline) = self.after_customer_answer(&original, has_failed) {
             self.sent = true;
             return Some(ScreenEffect::Send(decline));
+        }
+
+        let next = match &original {
+            TillCommand::Scan { .. } if has_failed && self.wants_quick_add() => self.open_quick_add(""),
+            TillCommand::PickReturn { .. } if !has_failed => self.plan_for_touch(),
+            _ => None,
+        };
+        if next.is_some() {
+            self.sent = true;
+            return next;
         }
 
         if let Some(answer) = self.take_item_answer() {

@@ -108,6 +108,7 @@ pub(crate) enum ScreenPage {
     Search(SearchDialog),
     Receipts(ReceiptsDialog),
     Customers(CustomersDialog),
+    QuickAdd(Box<super::QuickAddDialog>),
     Count(CountDialog),
     QuickKeys,
     Report {

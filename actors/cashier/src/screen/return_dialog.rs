@@ -1,6 +1,7 @@
 //! A return with a receipt: choosing the lines, their quantities, and a refund or an exchange.
 
 use domain::quantity::Quantity;
+use domain::returns::ReturnReason;
 use domain::tender::TenderKind;
 use messages::v1::receipt::{FoundReceipt, ReceiptTender};
 use messages::v1::till::{ReturnLine, TillCommand};
@@ -23,6 +24,20 @@ pub struct ReturnDialog {
     pub entry: InputLine,
     /// What goes back and how, once the lines are chosen.
     pub refund: Option<Vec<ReceiptTender>>,
+    /// A touch screen's main button refunds in this way. The terminal has a key for each.
+    pub way: RefundWay,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum RefundWay {
+    #[default]
+    AsPaid,
+    StoreCredit,
+    Cash,
+}
+
+impl RefundWay {
+    pub(crate) const ALL: [RefundWay; 3] = [RefundWay::AsPaid, RefundWay::StoreCredit, RefundWay::Cash];
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,6 +45,7 @@ pub struct BackLine {
     pub line: u32,
     pub left: Quantity,
     pub taken: Quantity,
+    pub reason: Option<ReturnReason>,
 }
 
 impl ReturnDialog {
@@ -40,15 +56,15 @@ impl ReturnDialog {
             let returned: Quantity = returns.map(|returned| returned.quantity).sum();
             let left = sold.quantity - returned;
             if left.is_positive() {
-                lines.push(BackLine { line: sold.line, left, taken: Quantity::ZERO });
+                lines.push(BackLine { line: sold.line, left, taken: Quantity::ZERO, reason: None });
             }
         }
-        ReturnDialog { lines, found, at: 0, entry: InputLine::default(), refund: None }
+        ReturnDialog { lines, found, at: 0, entry: InputLine::default(), refund: None, way: RefundWay::AsPaid }
     }
 
     fn chosen(&self) -> Vec<ReturnLine> {
         let lines = self.lines.iter().filter(|line| line.taken.is_positive());
-        lines.map(|line| ReturnLine { line: line.line, quantity: line.taken }).collect()
+        lines.map(|line| ReturnLine { line: line.line, quantity: line.taken, reason: line.reason }).collect()
     }
 
     /// Adds a scan to the first of its lines that has something left. False if none has.
@@ -67,6 +83,13 @@ impl ReturnDialog {
 }
 
 impl CashierOverlay {
+    pub(super) fn toggle_reason(&mut self, line: u32, reason: ReturnReason) {
+        let ScreenPage::Back(dialog) = &mut self.page else { return };
+        if let Some(row) = dialog.lines.iter_mut().find(|row| row.line == line) {
+            row.reason = Some(reason).filter(|_| row.reason != Some(reason));
+        }
+    }
+
     /// Enter alone takes all that is left of the line.
     fn take_back_line(&mut self) -> Option<ScreenEffect> {
         let ScreenPage::Back(dialog) = &mut self.page else { return None };
@@ -90,7 +113,38 @@ impl Screen {
         self.send_scanned(TillCommand::PickReturn { of: dialog.found.receipt.uid, data })
     }
 
+    pub(super) fn take_back(&mut self, line: u32, quantity: Quantity) -> Option<ScreenEffect> {
+        let ScreenPage::Back(dialog) = &mut self.overlay.page else { return None };
+        dialog.at = dialog.lines.iter().position(|row| row.line == line)?;
+        dialog.entry.clear();
+        dialog.refund = None;
+        dialog.lines[dialog.at].taken = quantity.clamp(Quantity::ZERO, dialog.lines[dialog.at].left);
+        self.plan_for_touch()
+    }
+
+    /// A touch screen shows the lines and their refund together, so it asks for the refund after every change.
+    pub(super) fn plan_for_touch(&mut self) -> Option<ScreenEffect> {
+        let ScreenPage::Back(dialog) = &self.overlay.page else { return None };
+        let lines = dialog.chosen();
+        if !self.touch.is_in_control || dialog.refund.is_some() || lines.is_empty() || !dialog.entry.is_empty() {
+            return None;
+        }
+        self.send_by_hand(TillCommand::PlanReturn { of: dialog.found.receipt.uid, lines })
+    }
+
     pub(super) fn key_on_return(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
+        let changes_lines =
+            matches!(key.code, KeyCode::Enter | KeyCode::Backspace | KeyCode::Char('*' | '-' | '.' | ',' | '0'..='9'));
+        if !changes_lines || !self.touch.is_in_control {
+            return self.act_on_return(key);
+        }
+        if let ScreenPage::Back(dialog) = &mut self.overlay.page {
+            dialog.refund = None;
+        }
+        self.act_on_return(key).or_else(|| self.plan_for_touch())
+    }
+
+    fn act_on_return(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
         let ScreenPage::Back(dialog) = &mut self.overlay.page else { return None };
         let of = dialog.found.receipt.uid;
         let lines = dialog.chosen();
@@ -143,6 +197,11 @@ impl Screen {
                     return self.send_by_hand(TillCommand::PlanReturn { of, lines });
                 }
                 dialog.refund = Some(Vec::new());
+            }
+            KeyCode::F(3) => {
+                let line = dialog.lines.get_mut(dialog.at)?;
+                let mut later = ReturnReason::ALL.into_iter().filter(|reason| Some(*reason) > line.reason);
+                line.reason = later.next();
             }
             KeyCode::Enter => return self.overlay.take_back_line(),
             KeyCode::Char(c) if c.is_ascii_digit() || c == '.' || c == ',' => {

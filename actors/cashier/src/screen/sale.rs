@@ -95,6 +95,7 @@ impl Screen {
             CashierAction::CheckPrice => self.send_by_hand(TillCommand::CheckPrice { data: typed }),
             CashierAction::CheckStock if typed.is_empty() => self.open_form(FormKind::CheckStock),
             CashierAction::CheckStock => self.send_by_hand(TillCommand::CheckStock { data: typed }),
+            CashierAction::Amount => self.open_quick_add(&typed),
             CashierAction::Orders => self.open(ScreenPage::Menu { menu: CashierMenu::Orders, at: 0 }),
             CashierAction::Customer if typed.is_empty() => self.open_customers(super::CustomerUse::Sale),
             CashierAction::Customer => self.send_by_hand(TillCommand::Customer { number: typed }),
@@ -247,6 +248,7 @@ fn takes_input_line(action: CashierAction) -> bool {
             | CashierAction::Search
             | CashierAction::CheckPrice
             | CashierAction::CheckStock
+            | CashierAction::Amount
             | CashierAction::Customer
             | CashierAction::Discount
             | CashierAction::Pay(_)

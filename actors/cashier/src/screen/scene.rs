@@ -61,7 +61,9 @@ impl Screen {
                 ScreenPage::Form(form) => PageIdentity::Form(form.kind),
                 ScreenPage::List(list) => PageIdentity::List(discriminant(&list.choices)),
                 ScreenPage::Ask(question) => PageIdentity::Question(Box::new(question.clone())),
-                ScreenPage::Back(dialog) => PageIdentity::Return { is_planned: dialog.refund.is_some() },
+                ScreenPage::Back(dialog) => {
+                    PageIdentity::Return { is_planned: dialog.refund.is_some() && !self.touch.is_in_control }
+                }
                 _ => PageIdentity::Other,
             },
             prompt: self.prompt.asking.as_ref().map(|asking| asking.ask.clone()),

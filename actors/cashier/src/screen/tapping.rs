@@ -1,7 +1,6 @@
 //! Taps of a cashier. Each does what one or two keys do, by the same functions.
 
 use domain::ids::ItemCode;
-use domain::quantity::Quantity;
 use messages::v1::till::{DiscountBy, TillCommand};
 use messages::v1::view::{TillMode, TillView};
 use tui::entry;
@@ -12,10 +11,8 @@ use tui::tap::{KeyboardLayer, ReceiptDelivery, ScreenTap, SeenTap};
 
 use super::scene::SceneCounter;
 use super::typing::TypingState;
-use super::{
-    CashierMenu, CashierOverlay, DialogFieldKind, FormDialog, HandoverField, RECEIPT_SCOPES, Screen, ScreenPage,
-    ScreenStage,
-};
+use super::{CashierMenu, DialogFieldKind, FormDialog, HandoverField, RECEIPT_SCOPES, Screen, ScreenPage, ScreenStage};
+use super::{QuickAddField, RefundWay};
 use crate::actions::{self, ActionScope, CashierAction};
 use crate::shop::CommandWord;
 
@@ -37,17 +34,6 @@ pub(crate) struct TouchState {
     /// The product's own screen changes it whenever its buttons take on another meaning.
     pub(crate) product_scene: u64,
     pub(super) scenes: SceneCounter,
-}
-
-impl CashierOverlay {
-    fn take_back(&mut self, line: u32, quantity: Quantity) {
-        let ScreenPage::Back(dialog) = &mut self.page else { return };
-        if let Some(at) = dialog.lines.iter().position(|row| row.line == line).filter(|_| dialog.refund.is_none()) {
-            dialog.at = at;
-            dialog.entry.clear();
-            dialog.lines[at].taken = quantity.clamp(Quantity::ZERO, dialog.lines[at].left);
-        }
-    }
 }
 
 impl Screen {
@@ -115,7 +101,8 @@ impl Screen {
                 let by = DiscountBy::Percent { hundredths };
                 return self.send_by_hand(TillCommand::Discount { line, by, reason: String::new() });
             }
-            ScreenTap::TakeBack { line, quantity } => self.overlay.take_back(line, quantity),
+            ScreenTap::TakeBack { line, quantity } => return self.take_back(line, quantity),
+            ScreenTap::ReturnReason { line, reason } => self.overlay.toggle_reason(line, reason),
             ScreenTap::SelfService => self.hand_to_customers(),
             ScreenTap::Operator(_)
             | ScreenTap::Quantity { .. }
@@ -168,6 +155,11 @@ impl Screen {
             form.fields[form.at].toggle();
         } else if let ScreenPage::Count(count) = &mut self.overlay.page {
             count.at = place.min(count.last());
+        } else if let ScreenPage::QuickAdd(dialog) = &mut self.overlay.page {
+            let is_name = place == QuickAddField::Name as usize && dialog.name.is_some();
+            dialog.field = if is_name { QuickAddField::Name } else { QuickAddField::Price };
+        } else if let ScreenPage::Back(dialog) = &mut self.overlay.page {
+            dialog.way = RefundWay::ALL.get(place).copied().unwrap_or_default();
         }
     }
 
@@ -194,7 +186,7 @@ impl Screen {
             (ScreenStage::Count, _) => return self.overlay.turn_to(ScreenPage::Base),
             // The change stays in view behind the form that mails its receipt.
             (ScreenStage::Form, _) => return self.key_on_form(escape),
-            (ScreenStage::Back, ScreenPage::Back(dialog)) => dialog.entry.clear(),
+            (ScreenStage::Back, _) => return self.overlay.turn_to(ScreenPage::Base),
             (ScreenStage::Search, ScreenPage::Search(search)) => search.at = None,
             _ => {}
         }
@@ -256,6 +248,11 @@ impl Screen {
             (ScreenStage::Customers, ScreenPage::Customers(dialog)) => {
                 let choice = dialog.choice(row)?;
                 return self.send_by_hand(choice);
+            }
+            (ScreenStage::QuickAdd, ScreenPage::QuickAdd(dialog)) => {
+                dialog.choose_group(row);
+                self.touch.keyboard = None;
+                return None;
             }
             (ScreenStage::Ask | ScreenStage::Report, _) => {
                 return if self.overlay.choose_retendered(row) { None } else { self.correct_cause(row) };

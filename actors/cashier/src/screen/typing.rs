@@ -88,6 +88,10 @@ impl Screen {
             (ScreenStage::Back, ScreenPage::Back(dialog)) => (Focus::Number, Some(&mut dialog.entry)),
             (ScreenStage::Count, ScreenPage::Count(count)) => (Focus::Number, Some(count.field())),
             (ScreenStage::Search, ScreenPage::Search(search)) if search.at.is_none() => (Focus::Text, None),
+            (ScreenStage::QuickAdd, ScreenPage::QuickAdd(dialog)) => match dialog.field {
+                super::QuickAddField::Price => (Focus::Number, Some(&mut dialog.price)),
+                super::QuickAddField::Name => (Focus::Text, None),
+            },
             (ScreenStage::Receipts | ScreenStage::Customers, _) => (Focus::Text, None),
             _ => (Focus::Keys, None),
         }

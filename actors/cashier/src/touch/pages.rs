@@ -13,7 +13,9 @@ mod more;
 mod outcome;
 mod payment;
 mod product;
+mod quick_add;
 mod receipts;
+mod refund;
 mod sale;
 mod sheet;
 mod sheet_buttons;
@@ -105,7 +107,10 @@ struct TouchMessage {
 
 impl TouchMessage {
     fn of_cashier(source: &PageSource<'_>, model: &ViewModel) -> Option<TouchMessage> {
-        let message = model.message.as_ref()?;
+        // The sheet for unknown goods says so itself.
+        let is_said =
+            source.screen.stage(source.view) == ScreenStage::QuickAdd && source.screen.overlay.unknown_code().is_some();
+        let message = model.message.as_ref().filter(|_| !is_said)?;
         let is_refusal = message.kind == MessageKind::Refusal;
         let mut buttons = Vec::new();
         let is_unknown = source.screen.overlay.refusal().is_some_and(|refusal| refusal.code == "unknown_code");
@@ -151,6 +156,7 @@ enum OwnPage<'a> {
     SignOn,
     More,
     Receipts(&'a ReceiptsDialog),
+    Refund(&'a crate::screen::ReturnDialog),
     Count(&'a CountDialog),
     Closing(&'a ShiftClosing),
 }
@@ -162,6 +168,7 @@ impl<'a> OwnPage<'a> {
             (ScreenStage::SignOn, _) => Some(OwnPage::SignOn),
             (ScreenStage::Menu, ScreenPage::Menu { menu: CashierMenu::Cashier, .. }) => Some(OwnPage::More),
             (ScreenStage::Receipts, ScreenPage::Receipts(dialog)) => Some(OwnPage::Receipts(dialog)),
+            (ScreenStage::Back, ScreenPage::Back(dialog)) => Some(OwnPage::Refund(dialog)),
             (ScreenStage::Count, ScreenPage::Count(dialog)) => Some(OwnPage::Count(dialog)),
             (ScreenStage::Ask | ScreenStage::Form, _) => overlay.closing().map(OwnPage::Closing),
             _ => None,
@@ -203,6 +210,7 @@ fn till_page(source: &PageSource<'_>) -> String {
         work: match (own_page, page) {
             (Some(OwnPage::SignOn), _) => sign_on::work(source, &model),
             (Some(OwnPage::Receipts(dialog)), _) => receipts::work(source, dialog),
+            (Some(OwnPage::Refund(dialog)), _) => refund::work(source, dialog),
             (Some(OwnPage::More), _) => more::work(source),
             (Some(OwnPage::Count(dialog)), _) => count::work(source, dialog),
             (Some(OwnPage::Closing(check)), _) => closing::work(source, check),
@@ -214,6 +222,7 @@ fn till_page(source: &PageSource<'_>) -> String {
         // A message stands above the total, where it moves no tile and no key from under a finger.
         side: match (own_page, page) {
             (Some(OwnPage::Receipts(dialog)), _) => receipts::side(source, dialog, message),
+            (Some(OwnPage::Refund(dialog)), _) => refund::side(source, dialog, message),
             (Some(OwnPage::SignOn), _) => sign_on::side(source, message),
             (Some(OwnPage::Count(dialog)), _) => count::side(source, dialog, message),
             (Some(OwnPage::Closing(check)), _) => closing::side(source, check, message),

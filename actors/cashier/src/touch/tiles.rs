@@ -37,6 +37,8 @@ pub struct TileBoard {
     pub showcase: Vec<Item>,
     /// It holds the version of each picture, by the code of its item.
     pub pictures: Arc<HashMap<String, u64>>,
+    /// The shop has chosen no favourites, so their tab has what this till sells most often.
+    pub has_best_sellers: bool,
     /// The catalogue has empties that are bought back.
     pub has_buy_back: bool,
     /// Some name of an item needs Cyrillic letters.

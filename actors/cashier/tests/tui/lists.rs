@@ -48,7 +48,8 @@ pub(crate) async fn with_sale() -> Fingers {
 }
 
 fn back(lines: &[(u32, &str)], tender: TenderKind) -> TillCommand {
-    let lines = lines.iter().map(|(line, of)| ReturnLine { line: *line, quantity: quantity(of) }).collect();
+    let lines =
+        lines.iter().map(|(line, of)| ReturnLine { line: *line, quantity: quantity(of), reason: None }).collect();
     TillCommand::Return { of: Some(found().receipt.uid), lines, tender }
 }
 

@@ -4,6 +4,7 @@
 //! [`FIELDS`], and its limits in [`check`]; the head office enforces these, and every till may rely on them.
 
 pub mod group;
+pub mod merge;
 mod pack;
 mod stored;
 pub mod variant;

@@ -104,7 +104,7 @@ pub struct LoyaltyLine {
     pub excluded: bool,
 }
 
-/// Which goods a rule applies to. No items and no groups: all of them.
+/// Which goods a rule applies to. No items and no groups: all of them. A group includes those below it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct LoyaltyGoods {
@@ -117,7 +117,8 @@ pub struct LoyaltyGoods {
 impl LoyaltyGoods {
     pub fn have(&self, line: &LoyaltyLine) -> bool {
         let among = |items: &[ItemCode], groups: &[String]| {
-            items.contains(&line.code) || line.group.as_ref().is_some_and(|group| groups.contains(group))
+            let has = |own: &String| groups.iter().any(|group| crate::item::group::is_within(own, group));
+            items.contains(&line.code) || line.group.as_ref().is_some_and(has)
         };
         let named = (self.items.is_empty() && self.groups.is_empty()) || among(&self.items, &self.groups);
         named && !line.excluded && !among(&self.except_items, &self.except_groups)

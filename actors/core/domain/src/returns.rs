@@ -30,6 +30,22 @@ use crate::vat::VatRate;
 pub use exchange::{CarriedDiscount, ExchangePrice, NewGoods};
 pub use repricing::{SaleTerms, SoldBasket};
 
+/// It says why goods have come back.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ReturnReason {
+    DoesNotFit,
+    ChangedMind,
+    /// The goods do not go back into stock.
+    Faulty,
+    OtherReason,
+}
+
+impl ReturnReason {
+    pub const ALL: [ReturnReason; 4] =
+        [ReturnReason::DoesNotFit, ReturnReason::ChangedMind, ReturnReason::Faulty, ReturnReason::OtherReason];
+}
+
 /// A line of a sale, with the quantity that was already returned.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SoldLine {

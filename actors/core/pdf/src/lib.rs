@@ -1,4 +1,4 @@
-//! Makes a business paper, such as an order or an invoice, or tickets, as a PDF.
+//! Makes a business paper, such as an order or an invoice, tickets or sheets of labels as a PDF.
 //!
 //! The caller gives finished texts: this crate knows no language, currency or feature. The font is embedded with only
 //! the letters that are used, and the text can be searched and copied. The same paper always gives the same bytes, in
@@ -10,6 +10,7 @@
 mod columns;
 mod file;
 mod layout;
+pub mod sheets;
 
 use flate2::Compression;
 

@@ -73,11 +73,6 @@ pub fn main(
     })
 }
 
-/// Tells the person at the terminal, and leaves the command's output as it is.
-pub(crate) fn warn(sentence: &str) {
-    eprintln!("{sentence}");
-}
-
 /// Reads one of `names`: what serde calls the values of `T`.
 pub fn one_of<T>(names: impl IntoIterator<Item = &'static str>) -> impl TypedValueParser<Value = T>
 where

@@ -1,26 +1,29 @@
-//! How a feature on a server keeps up with items that are archived, and with groups that are renamed.
+//! How a feature on a server keeps up with items that are archived or merged, and with groups that are renamed.
 
-use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use db::{Executor, node_settings};
 use domain::item::Item;
-use domain::item::group::GroupRename;
+use domain::item::merge::{GoodsChange, Successors};
+use domain::money::{Money, Price};
+use domain::quantity::Quantity;
+use futures_util::future::LocalBoxFuture;
 use link::datasets::encoded;
-use link::datasets::read::by_keys;
-use link::notifier::Listener;
+use link::datasets::read::{by_keys, scan};
 use messages::codec::from_body;
-use messages::v1::catalogue::{ARCHIVED_ITEMS, ArchivedItem, GROUP_RENAMES, ITEMS};
+use messages::v1::catalogue::{ARCHIVED_ITEMS, ArchivedItem, GOODS_CHANGES, ITEMS, MERGED_ITEMS};
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
 use sea_orm::DbErr;
+use web::authentication::Principal;
+use web::forms::Choice;
+use web::http_error::HttpError;
 
 use crate::feature::NodeContext;
+use crate::follower::follower;
 
-const PAUSE: Duration = Duration::from_millis(100);
-/// A follower that has failed, or has missed the bell, looks again after this long.
-const RETRY_INTERVAL: Duration = Duration::from_secs(60);
+const PAUSE: Duration = Duration::from_millis(50);
 
 /// Reads items by their codes, also those that are no longer sold. Reports of the past need them.
 pub async fn with_archived(db: &dyn Executor, codes: &[&str]) -> Result<BTreeMap<String, Item>, DbErr> {
@@ -31,27 +34,68 @@ pub async fn with_archived(db: &dyn Executor, codes: &[&str]) -> Result<BTreeMap
     Ok(items)
 }
 
-/// Returns the task that passes each rename of a group to `follow`, in their order. After a crash, or in several
-/// processes, one may be passed again. `path` also names the node's setting with the last one that was followed.
-pub fn group_follower(
+pub async fn successors(db: &dyn Executor) -> Result<Successors, DbErr> {
+    let mut merges = BTreeMap::new();
+    scan(db, MERGED_ITEMS, |old: String, new: String| drop(merges.insert(old, new))).await?;
+    let on_sale = encoded::live_versions(db, ITEMS, &Vec::from_iter(merges.keys().map(String::as_str))).await?;
+    merges.retain(|old, _| !on_sale.contains_key(old));
+    Ok(Successors::new(&merges))
+}
+
+/// Returns the task that passes each change to `follow`, in their order. After a crash, or in several processes, one
+/// may be passed again. `path` also names the node's setting with the last one that was followed.
+pub fn goods_follower(
     context: &NodeContext,
     path: &'static str,
-    follow: impl AsyncFn(&GroupRename) -> anyhow::Result<()> + 'static,
+    follow: impl AsyncFn(&GoodsChange) -> anyhow::Result<()> + 'static,
 ) -> ChildSpec<PeriodicTask> {
     let database = context.database.clone();
-    let changed = context.datasets_changed.clone();
-    let listener = RefCell::new(None::<Listener>);
-    PeriodicTask::spec(path, Duration::ZERO, PAUSE, async move || {
-        if let Some(mut listener) = listener.take() {
-            tokio::time::timeout(RETRY_INTERVAL, listener.notified()).await.ok();
-        }
-        listener.replace(Some(changed.listen()));
+    follower(path, &context.datasets_changed, PAUSE, async move || {
         let mut followed: String = node_settings::read(&database.reader, path).await?;
-        while let Some(row) = encoded::page(&database.reader, GROUP_RENAMES, "", Some(&followed), 1).await?.pop() {
+        while let Some(row) = encoded::page(&database.reader, GOODS_CHANGES, "", Some(&followed), 1).await?.pop() {
             follow(&from_body(&row.body)?).await?;
             followed = row.key;
             node_settings::write(&database.writer, path, &followed).await?;
         }
         anyhow::Ok(())
     })
+}
+
+/// It is what the whole chain has of an item, and how the item is bought.
+#[derive(Default)]
+pub struct StockOfItem {
+    pub quantity: Quantity,
+    pub value: Money,
+    pub terms: BuyingTerms,
+    pub suppliers: Vec<Choice>,
+    pub stores: Vec<Choice>,
+    /// Otherwise the visitor must be shown no more than that there is stock.
+    pub may_keep: bool,
+}
+
+#[derive(Clone, Default, PartialEq, Eq)]
+pub struct BuyingTerms {
+    /// It is the last price of one unit, without VAT.
+    pub cost: Option<Price>,
+    /// More is ordered when a store is down to this.
+    pub least: Option<Quantity>,
+    pub supplier: Option<String>,
+}
+
+pub struct OpeningStock {
+    pub store: String,
+    pub quantity: Quantity,
+}
+
+/// The stock feature gives the catalogue's form of an item its part.
+pub trait ItemStock: Send + Sync {
+    fn read<'a>(&'a self, visitor: &'a Principal, code: &'a str) -> LocalBoxFuture<'a, Result<StockOfItem, DbErr>>;
+
+    fn save<'a>(
+        &'a self,
+        visitor: &'a Principal,
+        code: &'a str,
+        terms: BuyingTerms,
+        opening: Option<OpeningStock>,
+    ) -> LocalBoxFuture<'a, Result<(), HttpError>>;
 }

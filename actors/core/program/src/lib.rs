@@ -8,6 +8,7 @@ pub mod customers;
 pub mod directory;
 pub mod events;
 pub mod feature;
+pub mod follower;
 pub mod hand_in;
 pub mod hq_location;
 pub mod http;

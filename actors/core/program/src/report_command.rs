@@ -75,11 +75,12 @@ impl ReportOptions {
         if matches!(table, Err(ReportError::Database(_))) {
             upgraded.context("the database cannot be read")?;
         }
-        let table = table.map_err(anyhow::Error::msg)?;
-        if is_before_upgrade && table.columns.iter().any(|column| column.name == "net_sales") {
-            crate::commands::warn(
-                "Net sales still include gift cards and deposits. Start the node once to upgrade it.",
-            );
+        let mut table = table.map_err(anyhow::Error::msg)?;
+        if is_before_upgrade {
+            // These figures are sums of postings, which only the upgrade makes.
+            let posted = table.columns.iter().filter(|it| !it.replaces.is_empty() || it.name == "net_sales");
+            let posted = Vec::from_iter(posted.map(|column| column.name));
+            table = table.without(&posted);
         }
 
         let bytes = match format {

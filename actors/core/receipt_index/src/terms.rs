@@ -107,7 +107,7 @@ pub(crate) fn item_term(code: &str, name: &str) -> String {
 enum TermPattern {
     OneOf(BTreeSet<String>),
     Endings(BTreeSet<String>),
-    ItemCode(String),
+    ItemCodes(Vec<String>),
     ItemWords(SearchText),
 }
 
@@ -135,8 +135,8 @@ impl SearchClause {
         SearchClause::one_of(IndexField::Minute, (minute_of(start)..=last).map(|minute| minute % MINUTES_OF_DAY))
     }
 
-    pub fn item_code(code: &str) -> SearchClause {
-        SearchClause { field: IndexField::Item, pattern: TermPattern::ItemCode(code.to_owned()) }
+    pub fn item_codes(codes: &[String]) -> SearchClause {
+        SearchClause { field: IndexField::Item, pattern: TermPattern::ItemCodes(codes.to_vec()) }
     }
 
     /// Selects as [`has_words`] does.
@@ -148,7 +148,7 @@ impl SearchClause {
         match &self.pattern {
             TermPattern::OneOf(terms) => terms.contains(term),
             TermPattern::Endings(endings) => endings.iter().any(|ending| term.ends_with(ending)),
-            TermPattern::ItemCode(sought) => term.split_once('\n').is_some_and(|(_, code)| code == sought),
+            TermPattern::ItemCodes(_) => term.split_once('\n').is_some_and(|(_, code)| self.accepts_line(code, "")),
             TermPattern::ItemWords(words) => term.split_once('\n').is_some_and(|(wording, _)| words.matches(wording)),
         }
     }
@@ -156,7 +156,7 @@ impl SearchClause {
     /// Does the same for a line of which no term has been made yet.
     pub(crate) fn accepts_line(&self, code: &str, name: &str) -> bool {
         match &self.pattern {
-            TermPattern::ItemCode(sought) => code == sought,
+            TermPattern::ItemCodes(sought) => sought.iter().any(|sought| sought == code),
             TermPattern::ItemWords(words) => has_words(code, name, words),
             TermPattern::OneOf(_) | TermPattern::Endings(_) => false,
         }

@@ -36,6 +36,7 @@ fn note_from_row(till: &TillAddress, row: audit::Model) -> Result<StoredNote, Db
         operator: OperatorNumber(row.operator),
         subject: row.subject,
         reason: row.reason,
+        item: None,
         approver: row.approver.map(OperatorNumber),
         amount: row.amount.map(Money::from_minor),
         receipt: row.receipt.map(ReceiptId),

@@ -59,6 +59,11 @@ pub enum ScreenTap {
         line: u32,
         quantity: Quantity,
     },
+    /// It says why a sold line comes back. The same reason again takes it away.
+    ReturnReason {
+        line: u32,
+        reason: domain::returns::ReturnReason,
+    },
     /// `None` puts the keyboard away.
     Keyboard(Option<KeyboardLayer>),
     Receipt(ReceiptDelivery),

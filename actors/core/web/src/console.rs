@@ -6,7 +6,7 @@ use crate::components::{PageLink, icon};
 use crate::forms::Choice;
 use crate::http_error::HttpResult;
 use crate::layout::{PageFrame, html, render_error};
-use crate::menu::{MenuGroup, MenuLine};
+use crate::menu::{MenuGroup, MenuLine, MenuSection, Sidebar, SidebarLine};
 use crate::places::store_choices;
 use crate::site::{Banner, Site};
 use crate::texts::{Language, Localizer};
@@ -30,24 +30,6 @@ fn initials(name: &str) -> String {
         .take(2)
         .flat_map(char::to_uppercase)
         .collect()
-}
-
-/// A group of the sidebar. It has at least one line.
-struct MenuSection {
-    group: MenuGroup,
-    label: String,
-    lines: Vec<MenuLine>,
-    is_open: bool,
-}
-
-fn menu_sections(groups: &[MenuGroup], menu: &[MenuLine], here: &str, l10n: &Localizer) -> Vec<MenuSection> {
-    let section = |&group: &MenuGroup| {
-        let mut lines: Vec<MenuLine> = menu.iter().filter(|line| line.group == group).cloned().collect();
-        lines.sort_by_key(|line| line.position);
-        let is_open = lines.iter().any(|line| line.href == here);
-        (!lines.is_empty()).then(|| MenuSection { group, label: l10n.tr(&group.label()), lines, is_open })
-    };
-    groups.iter().filter_map(section).collect()
 }
 
 struct StoreSwitcher {
@@ -112,6 +94,11 @@ struct ConsolePage<'a> {
 }
 
 impl ConsolePage<'_> {
+    fn tabs(&self) -> Option<&SidebarLine> {
+        let mut lines = self.menu.iter().flatten().flat_map(|section| &section.lines);
+        lines.find(|line| line.is_open && line.tabs.len() > 1)
+    }
+
     fn shortcuts(&self) -> impl Iterator<Item = &MenuSection> {
         self.menu[0].iter().take(SHORTCUTS_MAX)
     }
@@ -120,13 +107,14 @@ impl ConsolePage<'_> {
 fn framed(frame: &PageFrame<'_>, body: askama::Result<String>) -> HttpResult {
     let l10n = Localizer::of_kit(frame.principal.language);
     let menu = frame.site.menu_lines(frame.principal);
-    let sections = |groups: &[MenuGroup]| menu_sections(groups, &menu, frame.here, &l10n);
+    let has_several_stores = !frame.site.is_store_server() && frame.site.directory().stores.len() > 1;
+    let sidebar = Sidebar { menu: &menu, here: frame.here, has_several_stores, l10n: &l10n };
     let page = ConsolePage {
         frame,
         title: frame.title,
         live: frame.live,
         l10n,
-        menu: [sections(&MenuGroup::DAILY), sections(&MenuGroup::RARE)],
+        menu: [sidebar.top(), sidebar.foot()],
         switcher: store_switcher(frame, &l10n),
         banners: shown_banners(frame, &menu),
         body: body.map_err(render_error)?,

@@ -59,6 +59,7 @@ pub async fn gather(site: &Data<Site>, principal: &Principal, topic: PageTopic) 
                 all.panels.extend(part.panels);
                 all.inbox.extend(part.inbox);
                 all.steps.extend(part.steps);
+                all.uses.extend(part.uses);
                 all.is_incomplete |= part.is_incomplete;
             }
             Ok(Err(error)) => {

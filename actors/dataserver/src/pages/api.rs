@@ -1,6 +1,7 @@
 //! The REST API for items, operators, barcode rules and till settings. Errors are JSON: `{"code", "text"}`.
 
 mod operators;
+mod products;
 mod till_settings;
 
 use actix_web::HttpRequest;
@@ -8,6 +9,7 @@ use actix_web::web::{Path, Payload, Query};
 use domain::ids::ItemCode;
 use domain::item::FIELDS;
 use domain::item::group::GroupRename;
+use domain::item::merge::{ItemMerge, MergeKind};
 use link::datasets::read::items_with_barcode;
 use messages::v1::catalogue::{BarcodeRule, Item};
 use schemars::JsonSchema;
@@ -44,6 +46,7 @@ pub(super) fn routes() -> impl Iterator<Item = GuardedRoute> {
             .documented(|operation| operation.table_files())
             .for_stores(),
         post("/api/v1/item-groups/rename", change, rename_group, "Rename a group of items, or merge it into another."),
+        post("/api/v1/item-merges", change, merge_item, "Merge an item into another, or give it a new code."),
         post(ITEMS, change, put_items, "Add or replace items: all of them or none.")
             .documented(|operation| operation.body::<Vec<Item>>()),
         get(ITEM, view, item, "One item.").for_stores(),
@@ -55,7 +58,7 @@ pub(super) fn routes() -> impl Iterator<Item = GuardedRoute> {
         put("/api/v1/barcode-rules", change, put_barcode_rules, "Replace the rules of in-store barcodes.")
             .documented(|operation| operation.body::<Vec<BarcodeRule>>()),
     ];
-    own.into_iter().chain(operators::routes()).chain(till_settings::routes())
+    own.into_iter().chain(products::routes()).chain(operators::routes()).chain(till_settings::routes())
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -174,6 +177,25 @@ async fn rename_group(
     Json(rename): Json<GroupRename>,
 ) -> JsonResult<PublishSummary> {
     published(&page, RowEdit::RenameGroup(rename)).await
+}
+
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(inline)]
+struct MergeRequest {
+    from: ItemCode,
+    /// If no item has this code, it becomes the item's new one.
+    into: ItemCode,
+}
+
+async fn merge_item(
+    page: Page<ChangeCatalogue, CatalogueState>,
+    _: NoQuery,
+    Json(MergeRequest { from, into }): Json<MergeRequest>,
+) -> JsonResult<PublishSummary> {
+    let is_known = browse::item(&page.reader, &into.0).await.map_err(failed)?.is_some();
+    let kind = if is_known { MergeKind::Duplicate } else { MergeKind::NewCode };
+    published(&page, RowEdit::MergeItem(ItemMerge { from, into, kind })).await
 }
 
 async fn put_picture(

@@ -55,16 +55,23 @@ pub(super) fn restore_form(l10n: &Localizer, item: &Item) -> Form {
     Form::post("", PATH, vec![button("", l10n.tr("archive-restore"))]).hidden("code", &item.code.0)
 }
 
-pub(super) async fn page(page: Page<ViewCatalogue, CatalogueState>, query: Query<Lenient<ArchiveQuery>>) -> HttpResult {
-    let text = SearchText::new(&query.name);
+/// Lists the latest first. Items that were merged live on in their successors, and are left out.
+pub(super) async fn search(db: &DatabaseConnection, text: &SearchText) -> Result<Vec<ArchivedItem>, DbErr> {
     let is_meant = |item: &Item| text.matches(&format!("{} {} {}", item.name, item.code, item.barcodes.join(" ")));
     let mut found = Vec::new();
     let keep = |_, archived: ArchivedItem| found.extend(is_meant(&archived.item).then_some(archived));
-    scan(&page.reader, ARCHIVED_ITEMS, keep).await.map_err(failed)?;
+    scan(db, ARCHIVED_ITEMS, keep).await?;
     let codes = Vec::from_iter(found.iter().map(|archived| archived.item.code.0.as_str()));
-    let on_sale = encoded::live_versions(&page.reader, ITEMS, &codes).await.map_err(failed)?;
-    found.retain(|archived| !on_sale.contains_key(&archived.item.code.0));
+    let on_sale = encoded::live_versions(db, ITEMS, &codes).await?;
+    let successors = program::items::successors(db).await?;
+    let is_archived = |code: &String| !on_sale.contains_key(code) && successors.current(code) == code;
+    found.retain(|archived| is_archived(&archived.item.code.0));
     found.sort_by_key(|archived| Reverse(archived.archived_on));
+    Ok(found)
+}
+
+pub(super) async fn page(page: Page<ViewCatalogue, CatalogueState>, query: Query<Lenient<ArchiveQuery>>) -> HttpResult {
+    let found = search(&page.reader, &SearchText::new(&query.name)).await.map_err(failed)?;
 
     let title = page.tr("archive-title");
     let table = TableOf::new(title.clone(), found.iter().take(ROWS_SHOWN))

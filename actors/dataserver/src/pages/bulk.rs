@@ -1,4 +1,4 @@
-//! Changes the prices or the group of many items, or archives them. Only what was previewed can be applied.
+//! Changes the prices or the group of many items, gives them barcodes, or archives them. Only what was previewed can be applied.
 
 mod change;
 
@@ -45,6 +45,7 @@ type BulkPage = Page<ChangeCatalogue, CatalogueState>;
 pub(super) enum BulkKind {
     Group,
     Remove,
+    Barcodes,
     #[serde(other)]
     Prices,
 }
@@ -55,6 +56,7 @@ impl BulkKind {
             BulkKind::Prices => "prices",
             BulkKind::Group => "group",
             BulkKind::Remove => "remove",
+            BulkKind::Barcodes => "barcodes",
         }
     }
 
@@ -102,14 +104,10 @@ pub(super) fn actions(l10n: &Localizer, filter: &[(&str, &str)]) -> BulkActions 
     BulkActions {
         address: PATH.to_owned(),
         hidden: filter.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect(),
-        buttons: [BulkKind::Prices, BulkKind::Group, BulkKind::Remove]
+        buttons: [BulkKind::Prices, BulkKind::Group, BulkKind::Barcodes, BulkKind::Remove]
             .map(|kind| button(kind.name(), kind.title(l10n)))
             .into(),
     }
-}
-
-pub(super) fn archive_address(item: &Item) -> String {
-    with_query(PATH, [(ACTION, BulkKind::Remove.name()), ("pick", &item.code.0)])
 }
 
 /// Returns the address of the action's first step for a whole group.
@@ -146,7 +144,9 @@ pub(super) async fn submit(page: BulkPage, FormBody(form): FormBody<Lenient<Bulk
     let BulkPlan { before, after } = plan;
     let edit = match form.kind {
         BulkKind::Remove => RowEdit::RemoveItems(before.into_iter().map(|item| item.code).collect()),
-        BulkKind::Prices | BulkKind::Group => RowEdit::ReplaceItems { before, after: after.unwrap_or_default() },
+        BulkKind::Prices | BulkKind::Group | BulkKind::Barcodes => {
+            RowEdit::ReplaceItems { before, after: after.unwrap_or_default() }
+        }
     };
     let changed = match page.change.edit(&page.l10n, &page.principal, None, edit).await {
         // The usual advice to try again would raise the prices twice after a double click.
@@ -207,6 +207,7 @@ async fn selected_items(page: &BulkPage, form: &Lenient<BulkForm>) -> Result<Vec
 fn changed_items(l10n: &Localizer, form: &Lenient<BulkForm>, items: &[Item]) -> Result<Option<Vec<Item>>, HttpError> {
     let change = match form.kind {
         BulkKind::Remove => return Ok(Some(Vec::new())),
+        BulkKind::Barcodes => BulkChange::MakeBarcode,
         _ if !form.has("target") => return Ok(None),
         BulkKind::Group => BulkChange::SetGroup(Some(form.target.clone()).filter(|group| !group.is_empty())),
         BulkKind::Prices => BulkChange::of_prices(&form.mode, &form.target, l10n.decimal_mark())
@@ -247,7 +248,7 @@ async fn render(page: &BulkPage, form: &Lenient<BulkForm>, plan: &BulkPlan, refu
     let title = form.kind.title(l10n);
     let count = plan.before.len();
     let mut entry = Section::new(&title).note(l10n.tr(&format!("bulk-{}-note", form.kind.name())));
-    if form.kind != BulkKind::Remove {
+    if matches!(form.kind, BulkKind::Prices | BulkKind::Group) {
         entry.forms.push(with_selection(Form::get(PATH, change_fields(l10n, form), l10n.tr("upload-preview")), form));
     }
 
@@ -288,6 +289,9 @@ async fn preview_table(page: &BulkPage, kind: BulkKind, plan: &BulkPlan) -> Resu
         .number(page.tr("fact-price"), |row| page.amount(priced[*row].item.price));
     let table = match (kind, &plan.after) {
         (BulkKind::Group, Some(after)) => table.text(page.tr("bulk-new-group"), |row| group(&after[*row])),
+        (BulkKind::Barcodes, Some(after)) => {
+            table.text(page.tr("item-barcodes"), |row| after[*row].barcodes.join(", "))
+        }
         (BulkKind::Prices, Some(after)) => table.number(page.tr("bulk-new-price"), |row| {
             let price = Cell::text(page.amount(after[*row].price));
             if priced[*row].is_overridden() { price.note(page.tr("bulk-overridden")) } else { price }

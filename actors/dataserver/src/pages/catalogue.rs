@@ -254,7 +254,11 @@ pub(super) fn group_address(group: &str) -> String {
 }
 
 pub(super) fn item_address(item: &Item) -> String {
-    format!("{PATH}/items/{}", escaped(&item.code.0))
+    code_address(&item.code.0)
+}
+
+pub(super) fn code_address(code: &str) -> String {
+    format!("{PATH}/items/{}", escaped(code))
 }
 
 pub(super) fn code_and_barcode(item: &Item) -> String {

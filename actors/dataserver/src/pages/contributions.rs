@@ -1,4 +1,5 @@
-//! Adds items to the search, settings to the uses of goods, and items and cashiers to a new business's checklist.
+//! Adds items to the search, unknown barcodes to the inbox, settings to the uses of goods, and items and cashiers to
+//! a new business's checklist.
 
 use std::rc::Rc;
 
@@ -10,15 +11,20 @@ use web::contributions::{ChangingGoods, ChecklistStep, Contribution, Contributio
 use web::page::Page;
 use web::rights::{ChangeCatalogue, ViewCatalogue};
 
-use super::{CatalogueState, catalogue, failed, people, pictures, prices_in_force};
+use super::items;
+use super::{CatalogueState, archive, catalogue, failed, people, pictures, prices_in_force};
 use crate::browse;
 use crate::item_index::{ItemOrder, ItemSelection};
 use crate::sections::goods::GoodsSection;
+use crate::unknown_barcodes::{self, BarcodeOutcome, UnknownBarcode};
+use web::components::StatusTone;
+use web::contributions::InboxEntry;
 
 pub(super) async fn contribute(page: Page<(), CatalogueState>, topic: Rc<PageTopic>) -> ContributionResult {
     match &*topic {
         PageTopic::Search(text) if page.may(ViewCatalogue) => matching_items(&page, text).await.map_err(failed),
         PageTopic::Home(_) if page.may(ChangeCatalogue) => checklist(&page).await.map_err(failed),
+        PageTopic::Inbox if page.may(ChangeCatalogue) => new_barcodes(&page).await.map_err(failed),
         PageTopic::Uses(goods) => settings_that_name(&page, goods).await.map_err(failed),
         _ => Ok(Contribution::default()),
     }
@@ -47,14 +53,56 @@ async fn matching_items(page: &Page<(), CatalogueState>, text: &SearchText) -> R
         ..PanelRow::default()
     });
 
+    let archived =
+        archive::search(&page.reader, text).await?.into_iter().take(SEARCH_HITS_MAX.saturating_sub(found.total));
+    let archived = archived.map(|archived| PanelRow {
+        icon: "archive",
+        href: catalogue::item_address(&archived.item),
+        note: page.tr("archive-mark"),
+        title: archived.item.name,
+        ..PanelRow::default()
+    });
+
     let all = PageLink::new(page.tr("see-all"), with_query(catalogue::PATH, [("name", text.as_str())]));
     Ok(Contribution::of_panels(vec![Panel {
         position: 10,
         title: page.tr("catalogue-items"),
         link: (found.total > SEARCH_HITS_MAX).then_some(all),
-        rows: items.chain(groups).collect(),
+        rows: items.chain(groups).chain(archived).collect(),
         ..Panel::default()
     }]))
+}
+
+async fn new_barcodes(page: &Page<(), CatalogueState>) -> Result<Contribution, DbErr> {
+    let directory = page.site.directory();
+    let entry = |unknown: UnknownBarcode| {
+        let is_added = matches!(unknown.outcome, BarcodeOutcome::Published(_));
+        let key = if is_added { "barcode-added" } else { "barcode-unknown" };
+        let facts = [
+            ("barcode", unknown.barcode.as_str().into()),
+            ("name", unknown.name.as_str().into()),
+            ("price", page.amount(unknown.price).into()),
+        ];
+        let price = unknown.price.to_string();
+        let query = if is_added {
+            vec![("code", unknown.barcode.as_str())]
+        } else {
+            vec![("new_code", unknown.barcode.as_str()), ("new_price", &price)]
+        };
+        InboxEntry {
+            tone: StatusTone::Warning,
+            icon: "tag",
+            title: page.l10n.tr_with(key, facts),
+            place: directory.store_name(unknown.store.as_str()).to_owned(),
+            advice: page.tr(&format!("{key}-advice")),
+            action: Some(PageLink::new(
+                page.tr(if is_added { "item-change" } else { "item-add" }),
+                with_query(items::PATH, query),
+            )),
+        }
+    };
+    let waiting = unknown_barcodes::waiting(&page.reader, SEARCH_HITS_MAX).await?;
+    Ok(Contribution::of_inbox(waiting.into_iter().map(entry).collect()))
 }
 
 async fn settings_that_name(page: &Page<(), CatalogueState>, goods: &ChangingGoods) -> Result<Contribution, DbErr> {

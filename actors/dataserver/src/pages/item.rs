@@ -17,7 +17,7 @@ use web::rights::{ChangeCatalogue, ViewCatalogue};
 use web::texts::Localizer;
 
 use super::catalogue::{PATH, class_text, removed_class_text};
-use super::{CatalogueState, archive, bulk, failed, items, pictures, prices_in_force, products};
+use super::{CatalogueState, archive, failed, item_merge, items, pictures, prices_in_force, products};
 use crate::browse;
 use crate::tax_classes::TaxClasses;
 
@@ -33,29 +33,46 @@ pub(super) struct ItemPageQuery {
     twin: String,
 }
 
+pub(super) struct ItemLayout {
+    pub(super) title: String,
+    pub(super) layout: PageLayout,
+}
+
 pub(super) async fn page(
     page: Page<ViewCatalogue, CatalogueState>,
     code: Path<String>,
     query: Query<Lenient<ItemPageQuery>>,
 ) -> HttpResult {
-    let l10n = &page.l10n;
-    let found = browse::item(&page.reader, &code).await.map_err(failed)?;
-    let archived = archive::read(&page.reader, &code).await.map_err(failed)?.filter(|_| found.is_none());
-    let found = found.or_else(|| archived.as_ref().map(|archived| archived.item.clone()));
-    let mut priced = prices_in_force::read(&page, found.into_iter().collect()).await.map_err(failed)?;
-    let priced = priced.pop().ok_or_else(|| HttpError::not_found(page.tr("item-unknown")))?;
-    let classes = TaxClasses::read(&page.reader).await.map_err(failed)?;
-
-    let price = KeyFigure::new(l10n.tr("price-at-till"), priced.price_text(&page)).note(priced.price_note(&page));
-    let html = DetailsTemplate { facts: facts(l10n, &priced.item, &classes) }.render().map_err(HttpError::internal)?;
-    let details = Panel { position: 50, is_aside: true, title: l10n.tr("item-facts"), html, ..Panel::default() };
-    let mut layout = PageLayout { figures: vec![price], panels: vec![details], ..PageLayout::default() };
+    let page = page.erase_right();
+    let ItemLayout { title, mut layout } = layout(&page, &code).await?;
     if !query.twin.is_empty()
         && let Some(twin) = browse::item(&page.reader, &query.twin).await.map_err(failed)?
     {
-        layout.flash.done = Some(l10n.tr_with("item-barcode-shared", [("name", twin.name.into())]));
+        layout.flash.done = Some(page.l10n.tr_with("item-barcode-shared", [("name", twin.name.into())]));
     }
-    layout.panels.extend(pictures::panel(&page, &priced).await?);
+    page.render_sheet(&title, PATH, &layout)
+}
+
+/// A code that was given up leads to the item that stands for it today.
+pub(super) async fn layout(page: &Page<(), CatalogueState>, asked: &str) -> Result<ItemLayout, HttpError> {
+    let successors = program::items::successors(&page.reader).await.map_err(failed)?;
+    let code = successors.current(asked);
+    let l10n = &page.l10n;
+    let found = browse::item(&page.reader, code).await.map_err(failed)?;
+    let archived = archive::read(&page.reader, code).await.map_err(failed)?.filter(|_| found.is_none());
+    let found = found.or_else(|| archived.as_ref().map(|archived| archived.item.clone()));
+    let mut priced = prices_in_force::read(page, found.into_iter().collect()).await.map_err(failed)?;
+    let priced = priced.pop().ok_or_else(|| HttpError::not_found(page.tr("item-unknown")))?;
+    let classes = TaxClasses::read(&page.reader).await.map_err(failed)?;
+
+    let price = KeyFigure::new(l10n.tr("price-at-till"), priced.price_text(page)).note(priced.price_note(page));
+    let html = DetailsTemplate { facts: facts(l10n, &priced.item, &classes) }.render().map_err(HttpError::internal)?;
+    let details = Panel { position: 50, is_aside: true, title: l10n.tr("item-facts"), html, ..Panel::default() };
+    let mut layout = PageLayout { figures: vec![price], panels: vec![details], ..PageLayout::default() };
+    if code != asked {
+        layout.flash.done = Some(l10n.tr_with("item-was-merged", [("code", asked.into())]));
+    }
+    layout.panels.extend(pictures::panel(page, &priced).await?);
     if let Some(product) = &priced.item.variant_of {
         layout.actions.push(PageLink::new(l10n.tr("product-all-variants"), products::address(product)));
     }
@@ -65,14 +82,14 @@ pub(super) async fn page(
         layout.flash.done = Some(l10n.tr_with("archive-since", [("day", l10n.day(archived.archived_on).into())]));
         layout.undo = page.may(ChangeCatalogue).then(|| archive::restore_form(l10n, &archived.item));
     } else if page.may(ChangeCatalogue) {
-        layout.actions.push(PageLink::new(l10n.tr("item-remove"), bulk::archive_address(&priced.item)));
-        layout.actions.push(PageLink::new(l10n.tr("item-change"), with_query(items::PATH, [("code", code.as_str())])));
+        layout.actions.push(PageLink::new(l10n.tr("sheet-title"), item_merge::address(&priced.item)));
+        layout.actions.push(PageLink::new(l10n.tr("item-change"), with_query(items::PATH, [("code", code)])));
     }
 
     let title = priced.item.name.clone();
     let topic = ItemTopic { item: priced.item, is_archived, stores: page.chosen_stores(), prices: priced.prices };
     let others = gather(&page.site, &page.principal, PageTopic::Item(Box::new(topic))).await;
-    page.render_sheet(&title, PATH, &layout.joined(others))
+    Ok(ItemLayout { title, layout: layout.joined(others) })
 }
 
 /// Tells whether a field has the value that an item gets if nobody sets it.

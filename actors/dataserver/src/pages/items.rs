@@ -4,7 +4,7 @@ use actix_web::web::Query;
 use domain::barcode::is_gtin_length;
 use domain::ids::ItemCode;
 use domain::item::variant::{VariantOption, read_tags};
-use domain::item::{FIELDS, Item, ItemField, ItemFieldKind, read_pack};
+use domain::item::{FIELDS, Item, ItemFieldKind, read_pack};
 use domain::quantity::Unit;
 use domain::text::is_same_name;
 use link::datasets::read::count;
@@ -16,7 +16,7 @@ use uuid::Uuid;
 use web::address::with_query;
 use web::body::FormBody;
 use web::components::PageLink;
-use web::contributions::{ChangingGoods, PageTopic, SEARCH_HITS_MAX, gather};
+use web::contributions::SEARCH_HITS_MAX;
 use web::forms::lenient::{self, EditAction, Lenient, parsed};
 use web::forms::picker::{GROUP_OPTIONS, ITEM_OPTIONS, PRODUCT_OPTIONS};
 use web::forms::{self, Field, FieldKind, FormData, choice};
@@ -26,14 +26,21 @@ use web::page_layout::redirect;
 use web::rights::ChangeCatalogue;
 use web::texts::Localizer;
 
-use super::edit::{self, EditForm, HiddenInput};
+use super::edit;
+use super::item_merge;
+use super::item_stock::{self, StockEntry};
 use super::options::BRAND_OPTIONS;
 use super::{CatalogueState, archive, catalogue, failed, groups, prices_in_force};
 use crate::invalid::label;
 use crate::item_index::{ItemOrder, ItemSelection};
+use crate::product_matrix::own_barcode;
 use crate::publisher::edits::{RowEdit, RowVersion};
 use crate::tax_classes::TaxClasses;
 use crate::{browse, import, rules};
+use askama::Template;
+use domain::country::Country;
+use program::items::StockOfItem;
+use web::components::icon;
 
 pub const PATH: &str = "/catalogue/edit";
 /// It is above the numbers that scales and fruit have.
@@ -51,34 +58,54 @@ fn class_choices(l10n: &Localizer, classes: &TaxClasses, stored: Option<&Item>) 
     FieldKind::Choice(choices)
 }
 
-/// The class stands before the rate that it replaces. A shop without classes is not asked for one.
+/// Each card or fold has a heading and these fields. All other fields are rules of sale.
+const SECTIONS: [(&str, &[&str]); 5] = [
+    ("item-facts", &["name", "group", "barcodes"]),
+    ("item-price", &["price", "tax_class"]),
+    ("item-facets", &["variant_of", "base_name", "variant_options", "brand", "tags"]),
+    ("item-unit-fold", &["unit", "pack_barcodes", "plu", "tare", "shelf_life_days", "ingredients"]),
+    ("item-code", &["code"]),
+];
+/// So many of them are cards, and the others are folded.
+const CARD_COUNT: usize = 2;
+/// Only the laws of countries with fiscal devices ask for these.
+const FISCAL_FIELDS: [&str; 4] = ["marked", "excise", "excise_stamp", "customs_code"];
+
+/// A shop with tax classes finds the bare rate among the rules. A shop without them is not asked for a class.
 pub(super) fn fields(l10n: &Localizer, is_new: bool, classes: &TaxClasses, stored: Option<&Item>) -> Vec<Field> {
     let has_classes = !classes.all().is_empty() || stored.is_some_and(|item| item.tax_class.is_some());
-    let mut ordered: Vec<&ItemField> = Vec::new();
-    for field in FIELDS.iter().filter(|field| field.kind != ItemFieldKind::TaxClass) {
-        if has_classes && field.kind == ItemFieldKind::Vat {
-            ordered.extend(FIELDS.iter().find(|class| class.kind == ItemFieldKind::TaxClass));
-        }
-        ordered.push(field);
-    }
-
-    let mut inputs = Vec::new();
-    for field in ordered {
+    let mut rest = Vec::new();
+    for field in FIELDS.iter().filter(|field| has_classes || field.kind != ItemFieldKind::TaxClass) {
         let is_required = field.needed && field.name != "code" && !(has_classes && field.kind == ItemFieldKind::Vat);
         for &name in field.columns() {
             let kind = input_kind(l10n, field.kind, classes, stored);
             let input = edit::field(l10n, "item", name, kind).fixed(name == "code" && !is_new);
             let input = match name {
-                "code" => input.heading(l10n.tr("item-facts")),
-                "marked" => input.folded(l10n.tr("item-rules")),
+                "name" => input.wide(),
+                "code" if !is_new => input.help(l10n.tr("item-code-fixed")),
                 "group" => input.suggests(GROUP_OPTIONS),
                 "deposit" => input.suggests(ITEM_OPTIONS),
-                "brand" => input.folded(l10n.tr("item-facets")).suggests(BRAND_OPTIONS),
+                "brand" => input.suggests(BRAND_OPTIONS),
                 "variant_of" => input.suggests(PRODUCT_OPTIONS),
                 _ => input,
             };
-            inputs.push(if is_required { input } else { input.optional() });
+            rest.push(if is_required { input } else { input.optional() });
         }
+    }
+
+    let mut sections = Vec::new();
+    for (heading, names) in SECTIONS {
+        let names = names.iter().map(|&name| if name == "tax_class" && !has_classes { "vat" } else { name });
+        let taken = names.filter_map(|name| Some(rest.remove(rest.iter().position(|field| field.name == name)?)));
+        sections.push((heading, Vec::from_iter(taken)));
+    }
+    rest.sort_by_key(|field| field.name != "min_age");
+    sections.insert(SECTIONS.len() - 1, ("item-rules", rest));
+    let mut inputs = Vec::new();
+    for (index, (heading, mut fields)) in sections.into_iter().enumerate() {
+        let first = fields.remove(0);
+        inputs.push(if index < CARD_COUNT { first.heading(l10n.tr(heading)) } else { first.folded(l10n.tr(heading)) });
+        inputs.extend(fields);
     }
     inputs
 }
@@ -186,11 +213,14 @@ pub struct ItemQuery {
     /// A new item begins with these, which come from the line of a stock document.
     new_code: String,
     new_name: String,
+    new_price: String,
     /// Saving leads back to this stock document.
     document: Option<u64>,
+    /// The item with this code has just been saved, and the next one is being added.
+    saved: String,
 }
 
-type ItemPage = Page<ChangeCatalogue, CatalogueState>;
+pub(super) type ItemPage = Page<ChangeCatalogue, CatalogueState>;
 
 /// The list of an item's fields reads the others.
 #[derive(Deserialize)]
@@ -199,16 +229,49 @@ pub struct ItemForm {
     action: EditAction,
     #[serde(deserialize_with = "parsed")]
     is_new: Option<bool>,
-    code: String,
-    name: String,
+    pub(super) code: String,
+    pub(super) name: String,
+    #[serde(deserialize_with = "parsed")]
+    makes_barcode: Option<bool>,
+    /// With "new", saving leads to an empty form.
+    then: String,
     /// The visitor was asked about this price, and has saved again.
     confirmed_price: String,
 }
 
 impl ItemForm {
-    fn is_new(&self) -> bool {
+    pub(super) fn is_new(&self) -> bool {
         self.is_new == Some(true)
     }
+}
+
+#[derive(Template)]
+#[template(path = "item_form.html")]
+struct FormTemplate<'a> {
+    l10n: &'a Localizer,
+    title: &'a str,
+    back: PageLink,
+    links: Vec<PageLink>,
+    is_new: bool,
+    refusal: Option<String>,
+    /// The refusal asks about this price.
+    to_confirm: Option<String>,
+    note: String,
+    action: String,
+    fields: String,
+}
+
+/// Adds the cost and the stock, and leaves out what the country has no use for.
+fn drawn_fields(page: &ItemPage, mut fields: Vec<Field>, stock: Vec<Field>, form_data: &FormData) -> Vec<Field> {
+    let country = page.site.directory().business.as_ref().and_then(|business| Country::with_code(&business.country));
+    if country.is_some_and(|country| !country.fiscal_law.requires_device()) {
+        fields.retain(|field| {
+            !FISCAL_FIELDS.contains(&field.name.as_str()) || !forms::text(form_data, &field.name).is_empty()
+        });
+    }
+    let after_price: usize = SECTIONS[..CARD_COUNT].iter().map(|(_, names)| names.len()).sum();
+    fields.splice(after_price..after_price, stock);
+    fields
 }
 
 async fn render(
@@ -229,25 +292,42 @@ async fn render(
     let overridden = priced.first().filter(|priced| priced.is_overridden());
     let note = overridden.map(|priced| l10n.tr_with("item-overridden", [("price", priced.price_text(page).into())]));
 
-    let body = EditForm {
+    let saved = browse::item(&page.reader, &query.saved).await.map_err(failed)?;
+    let note = note.or(saved.map(|item| l10n.tr_with("item-saved", [("name", item.name.into())])));
+
+    let stock = page.stock.read(&page.principal, if is_new { "" } else { &code }).await.map_err(failed)?;
+    let mut links = Vec::new();
+    if let Some(item) = &stored {
+        let adjust = with_query("/stock/adjust", [("item", code.as_str())]);
+        links.extend(stock.may_keep.then(|| PageLink::new(l10n.tr("item-adjust"), adjust)));
+        links.push(PageLink::new(l10n.tr("sheet-title"), item_merge::address(item)));
+    }
+    let own_fields = fields(l10n, is_new, &classes, stored.as_ref());
+    let drawn = drawn_fields(page, own_fields, item_stock::fields(l10n, &stock, stored.as_ref()), form_data);
+    let body = FormTemplate {
         l10n,
-        refusal,
+        title: &title,
+        back: PageLink::new(l10n.tr("catalogue-items"), catalogue::PATH),
+        links,
+        is_new,
+        refusal: refusal.map(|refusal| refusal.message(l10n)),
         to_confirm,
         note: note.unwrap_or_default(),
         action: query.document.map_or_else(|| PATH.to_owned(), |id| format!("{PATH}?document={id}")),
-        hidden: HiddenInput { name: "is_new", value: is_new.to_string() },
-        fields: forms::render(l10n, "item", &fields(l10n, is_new, &classes, stored.as_ref()), form_data, refusal)?,
-        may_change: true,
-        remove: None,
-        back: PageLink::new(l10n.tr("catalogue-back"), catalogue::PATH),
+        fields: forms::render(l10n, "item", &drawn, form_data, refusal)?,
     };
-    edit::respond(page, &title, catalogue::PATH, &body, refusal)
+    let mut answer = page.render_console(&title, catalogue::PATH, None, &body)?;
+    if let Some(refusal) = refusal {
+        *answer.status_mut() = refusal.status();
+    }
+    Ok(answer)
 }
 
 pub async fn page(page: ItemPage, query: Query<ItemQuery>) -> HttpResult {
     let is_new = query.code.is_empty();
     let classes = TaxClasses::read(&page.reader).await.map_err(failed)?;
     let form_data = if is_new {
+        let previous = browse::item(&page.reader, &query.saved).await.map_err(failed)?;
         let first_class = classes.all().first().map(|class| &class.id);
         let is_barcode =
             is_gtin_length(query.new_code.len()) && query.new_code.bytes().all(|byte| byte.is_ascii_digit());
@@ -258,13 +338,17 @@ pub async fn page(page: ItemPage, query: Query<ItemQuery>) -> HttpResult {
                 "name": query.new_name,
                 "barcodes": is_barcode.then_some([&query.new_code]),
                 "discountable": true,
-                "tax_class": first_class,
+                "tax_class": previous.as_ref().and_then(|item| item.tax_class.as_ref()).or(first_class),
+                "group": previous.as_ref().map(|item| &item.group),
+                "price": query.new_price,
             }),
         )
     } else {
         let found = browse::item(&page.reader, &query.code).await.map_err(failed)?;
         let item = found.ok_or_else(|| HttpError::not_found(page.tr("item-unknown")))?;
-        edit::initial_form_data(&fields(&page.l10n, is_new, &classes, Some(&item)), &to_form(&item))
+        let stock = page.stock.read(&page.principal, &query.code).await.map_err(failed)?;
+        let own = edit::initial_form_data(&fields(&page.l10n, is_new, &classes, Some(&item)), &to_form(&item));
+        [own, item_stock::initial_values(&page.l10n, &stock, &item)].concat()
     };
     render(&page, &query, is_new, &form_data, None, None).await
 }
@@ -282,11 +366,16 @@ pub(super) fn price_question(l10n: &Localizer, old: Option<&Item>, new: &Item) -
 }
 
 /// Stock keeps its number when the unit changes, so 40 lb would become 40 pieces.
-async fn unit_question(page: &ItemPage, old: Option<&Item>, new: &Item) -> Option<String> {
-    let old = old.filter(|old| old.unit != new.unit)?;
-    let goods = ChangingGoods { items: [(old.code.0.clone(), old.clone())].into(), ..ChangingGoods::default() };
-    let stock = gather(&page.site, &page.principal, PageTopic::Uses(goods)).await.figures.into_iter().next()?;
-    Some(page.l10n.tr_with("edit-unit-has-stock", [("stock", stock.value.into())]))
+fn unit_question(l10n: &Localizer, stock: &StockOfItem, old: Option<&Item>, new: &Item) -> Option<String> {
+    let old = old.filter(|old| old.unit != new.unit && !stock.quantity.is_zero())?;
+    let amount = if stock.may_keep { l10n.quantity(stock.quantity, old.unit) } else { l10n.tr("edit-some-stock") };
+    Some(l10n.tr_with("edit-unit-has-stock", [("stock", amount.into())]))
+}
+
+pub(super) fn read_item(l10n: &Localizer, fields: &[Field], sent: &Lenient<ItemForm>) -> Result<Item, HttpError> {
+    let mut form = forms::read(l10n, fields, &sent.pairs)?;
+    form.insert("code".to_owned(), sent.code.clone().into());
+    from_form(l10n, form)
 }
 
 /// Makes a number that no item has had, and that a cashier would not key for another.
@@ -334,16 +423,19 @@ async fn change(page: &ItemPage, query: &ItemQuery, sent: &mut Lenient<ItemForm>
         return Ok(redirect(catalogue::PATH));
     }
 
-    let mut form = forms::read(l10n, &fields, &sent.pairs)?;
-    form.insert("code".to_owned(), code.0.into());
-    let mut item = from_form(l10n, form)?;
+    let mut item = read_item(l10n, &fields, sent)?;
+    let stock = page.stock.read(&page.principal, &code.0).await.map_err(failed)?;
+    let stock_entry = StockEntry::read(l10n, &stock, stored.as_ref(), &sent.pairs)?;
+    if sent.makes_barcode == Some(true) && item.barcodes.is_empty() && item.unit.is_piece() && !item.service {
+        item.barcodes.extend(own_barcode(&code.0));
+    }
     if let Some(group) = &mut item.group {
         *group = groups::usual_spelling(page, group).await?;
     }
     // Nobody is asked to confirm what would then be refused.
     rules::check_item(&item).map_err(|invalid| invalid.refusal(l10n))?;
     let price = item.price.to_string();
-    let questions = [price_question(l10n, stored.as_ref(), &item), unit_question(page, stored.as_ref(), &item).await];
+    let questions = [price_question(l10n, stored.as_ref(), &item), unit_question(l10n, &stock, stored.as_ref(), &item)];
     let questions = Vec::from_iter(questions.into_iter().flatten()).join(" ");
     if sent.confirmed_price != price && !questions.is_empty() {
         return render(page, query, is_new, &sent.pairs, Some(&HttpError::conflict(questions)), Some(price)).await;
@@ -352,6 +444,19 @@ async fn change(page: &ItemPage, query: &ItemQuery, sent: &mut Lenient<ItemForm>
     let twin = other_with_new_barcode(page, stored.as_ref(), &item).await?.unwrap_or_default();
     let address = with_query(&catalogue::item_address(&item), [("twin", twin.as_str())]);
     page.change.edit(l10n, &page.principal, Some(version), RowEdit::PutItem(Box::new(item))).await?;
+    if let Some(entry) = stock_entry {
+        let saved = page.stock.save(&page.principal, &code.0, entry.terms(&stock), entry.opening_stock(&stock)).await;
+        if let Err(refusal) = saved {
+            // The item is there now, so the form that comes back must be its own.
+            sent.value.is_new = Some(false);
+            sent.pairs.retain(|(name, _)| name != "code" && name != forms::stale::SEEN);
+            sent.pairs.push(("code".to_owned(), code.0));
+            return Err(refusal);
+        }
+    }
+    if sent.then == "new" && twin.is_empty() {
+        return Ok(redirect(&with_query(PATH, [("saved", code.0.as_str())])));
+    }
     // Only the item's page warns about a shared barcode.
     let document = query.document.filter(|_| twin.is_empty());
     Ok(redirect(&document.map_or(address, |id| format!("/stock/document?id={id}"))))

@@ -63,10 +63,7 @@ pub(super) async fn addresses(state: &CatalogueState, items: &[PricedItem]) -> R
 }
 
 /// Returns `None` if there is no picture and the visitor may not add one.
-pub(super) async fn panel(
-    page: &Page<ViewCatalogue, CatalogueState>,
-    priced: &PricedItem,
-) -> Result<Option<Panel>, HttpError> {
+pub(super) async fn panel(page: &Page<(), CatalogueState>, priced: &PricedItem) -> Result<Option<Panel>, HttpError> {
     let picture = addresses(page, std::slice::from_ref(priced)).await.map_err(failed)?.into_values().next();
     let may_change = page.may(ChangeCatalogue);
     if picture.is_none() && !may_change {

@@ -5,8 +5,8 @@ use domain::item::Item;
 use link::datasets::read::by_keys;
 use link::datasets::{self, encoded};
 use messages::codec::to_body;
-use messages::v1::catalogue::{ARCHIVED_ITEMS, ArchivedItem, ITEMS};
-use program::recovery::datasets::{RowBodies, redo_batch};
+use messages::v1::catalogue::{ARCHIVED_ITEMS, ArchivedItem, ITEMS, MERGED_ITEMS};
+use program::recovery::datasets::{RowBodies, redo, redo_batch};
 use runtime::clock::Clock;
 use sea_orm::{DatabaseTransaction, DbErr};
 
@@ -18,6 +18,14 @@ pub(super) async fn keep(transaction: &DatabaseTransaction, clock: &Clock, codes
         let leaving = by_keys::<Item>(transaction, ITEMS, codes.iter().map(String::as_str)).await?;
         let archived = leaving.into_values().map(|item| ArchivedItem { item, archived_on: clock.today() });
         put(transaction, &Vec::from_iter(archived)).await?;
+        // An item that was merged and then brought back has a history of its own again.
+        for code in encoded::live_versions(transaction, MERGED_ITEMS, &Vec::from_iter(codes.iter().map(String::as_str)))
+            .await?
+            .into_keys()
+        {
+            trail::write(transaction, &TrailAction::unlisted(redo(MERGED_ITEMS, &code, None))).await?;
+            datasets::remove(transaction, MERGED_ITEMS, vec![code]).await?;
+        }
     }
     Ok(())
 }

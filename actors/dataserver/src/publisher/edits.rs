@@ -48,6 +48,7 @@ pub enum RowEdit {
     },
     RemoveItems(Vec<ItemCode>),
     RenameGroup(GroupRename),
+    MergeItem(domain::item::merge::ItemMerge),
     PutPicture {
         code: ItemCode,
         picture: ItemPicture,
@@ -103,6 +104,7 @@ impl Handle<EditRow> for CataloguePublisher {
             }
             RowEdit::RemoveItems(codes) => self.handle(RemoveItems { codes }, scope).await,
             RowEdit::RenameGroup(rename) => self.rename_group(&rename).await,
+            RowEdit::MergeItem(merge) => self.merge_item(&merge).await,
             RowEdit::PutPicture { code, picture } => {
                 self.publish(ITEM_PICTURES, DatasetChange::Put(vec![(code.0, picture.0)])).await
             }

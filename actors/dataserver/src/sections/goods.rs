@@ -1,7 +1,7 @@
 //! Finds the items and the groups that the tills' settings name.
 
 use db::Executor;
-use domain::item::group::GroupRename;
+use domain::item::merge::GoodsChange;
 use domain::validation::ValidationError;
 use indexmap::IndexSet;
 use link::datasets::encoded;
@@ -15,6 +15,8 @@ use super::{SectionKind, kind};
 
 const KINDS: [SectionKind; 3] = [kind::<QuickKeys>(), kind::<Loyalty>(), kind::<Scales>()];
 const ITEM_FIELDS: [&str; 3] = ["item", "items", "except_items"];
+/// These hold codes, or rows with an `item`.
+const ITEM_LISTS: [&str; 4] = ["items", "except_items", "keys", "numbers"];
 const GROUP_FIELDS: [&str; 2] = ["groups", "except_groups"];
 
 /// It is a section that may name goods, of the chain or of one store.
@@ -67,15 +69,28 @@ impl GoodsSection {
     }
 
     /// Returns the section's new row, unless it stays as it is.
-    pub(crate) fn following(self, rename: &GroupRename) -> Result<Option<(String, Vec<u8>)>, ValidationError> {
+    pub(crate) fn following(self, change: &GoodsChange) -> Result<Option<(String, Vec<u8>)>, ValidationError> {
         let mut json = self.json.clone();
         let mut lists = Vec::new();
-        fields_named(&mut json, &GROUP_FIELDS, &mut lists);
-        for list in lists {
-            let mut groups: Vec<String> = serde_json::from_value(list.take()).unwrap_or_default();
-            // These lists compare names exactly, so each gets the spelling that the items have now.
-            groups.iter_mut().for_each(|group| rename.follow(group));
-            *list = Value::from_iter(IndexSet::<String>::from_iter(groups));
+        match change {
+            GoodsChange::Group(rename) => {
+                fields_named(&mut json, &GROUP_FIELDS, &mut lists);
+                for list in lists {
+                    let mut groups: Vec<String> = serde_json::from_value(list.take()).unwrap_or_default();
+                    // Tills of an earlier release compare names exactly, so each gets the items' spelling.
+                    groups.iter_mut().for_each(|group| rename.follow(group));
+                    *list = Value::from_iter(IndexSet::<String>::from_iter(groups));
+                }
+            }
+            GoodsChange::Item(merge) => {
+                fields_named(&mut json, &ITEM_LISTS, &mut lists);
+                for rows in lists.into_iter().filter_map(Value::as_array_mut) {
+                    merge.follow_rows(rows, |row| match if row.is_object() { row.get_mut("item")? } else { row } {
+                        Value::String(code) => Some(code),
+                        _ => None,
+                    });
+                }
+            }
         }
         if json == self.json {
             return Ok(None);

@@ -25,7 +25,7 @@ use crate::rights::FreeSeats;
 
 const PATH: &str = "/licence";
 const MENU: [MenuItem; 1] =
-    [MenuItem { href: PATH, label: "licence-title", right: ViewStores, group: MenuGroup::Settings, position: 40 }];
+    [MenuItem { href: PATH, label: "licence-title", right: ViewStores, group: MenuGroup::Settings, position: 11 }];
 
 impl AppState for StoreAgent {
     fn texts() -> &'static Texts {

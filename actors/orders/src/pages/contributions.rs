@@ -51,7 +51,7 @@ async fn for_customer(page: &OrdersPage, numbers: &[String]) -> Result<Contribut
 async fn waiting_for(page: &OrdersPage, goods: &web::contributions::ChangingGoods) -> Result<Contribution, DbErr> {
     let reader = &page.database.reader;
     let mut links = Vec::new();
-    for id in crate::reservations::orders_with(reader, |item| goods.items.contains_key(item)).await? {
+    for id in crate::reservations::orders_with(reader, goods.items.keys().map(String::as_str).collect()).await? {
         let order = records::get(reader, id).await?.filter(|it| page.principal.stores.has(it.terms.store.as_str()));
         links.extend(
             order.map(|order| PageLink::new(dotted(&[&order.number, &order.terms.customer.name]), address(id))),

@@ -1,42 +1,92 @@
-//! Makes promotions follow a group of items that is renamed.
+//! Makes promotions and price documents follow a group that is renamed, or an item that is merged.
 
 use std::collections::BTreeSet;
 
-use domain::item::group::GroupRename;
+use domain::item::merge::{GoodsChange, ItemMerge, MergeKind};
+use domain::prices::PriceDocument;
 use domain::promotion::Promotion;
 use link::datasets;
 use messages::codec::to_body;
-use messages::v1::promotions::PROMOTIONS;
+use messages::v1::promotions::{PRICES, PROMOTIONS};
+use sea_orm::DatabaseTransaction;
 
 use super::{BookEntry, BookError, BookRecord, PromotionBook, read, storage};
 use crate::catalogue;
 
-/// Returns `None` if the promotion does not name the group.
-fn following(promotion: &Promotion, rename: &GroupRename) -> Option<Promotion> {
-    let mut renamed = promotion.clone();
-    for goods in renamed.goods_mut() {
-        for groups in [&mut goods.groups, &mut goods.except_groups] {
-            *groups = BTreeSet::from_iter(groups.iter().map(|name| rename.applied_to(name).unwrap_or(name.clone())));
+/// Tills go on knowing an item's old code, since they reprice the returns of earlier sales.
+#[derive(Clone, Copy, PartialEq)]
+enum PromotionCopy {
+    Record,
+    AtTills,
+}
+
+/// Returns `None` if the promotion stays as it is.
+fn following(promotion: &Promotion, change: &GoodsChange, copy: PromotionCopy) -> Option<Promotion> {
+    let mut changed = promotion.clone();
+    for goods in changed.goods_mut() {
+        match change {
+            GoodsChange::Group(rename) => {
+                for groups in [&mut goods.groups, &mut goods.except_groups] {
+                    let renamed = groups.iter().map(|name| rename.applied_to(name).unwrap_or(name.clone()));
+                    *groups = BTreeSet::from_iter(renamed);
+                }
+            }
+            GoodsChange::Item(ItemMerge { from, into, .. }) => {
+                for codes in [&mut goods.items, &mut goods.except_items] {
+                    if codes.contains(&from.0) {
+                        codes.insert(into.0.clone());
+                        codes.retain(|code| *code != from.0 || copy == PromotionCopy::AtTills);
+                    }
+                }
+            }
         }
     }
-    Some(renamed).filter(|renamed| renamed != promotion)
+    Some(changed).filter(|changed| changed != promotion)
 }
 
 impl PromotionBook {
-    pub(crate) async fn follow_rename(&self, rename: &GroupRename) -> Result<(), BookError> {
+    pub(crate) async fn follow_goods(&self, change: &GoodsChange) -> Result<(), BookError> {
         let transaction = self.begin().await?;
-        for summary in storage::summaries(&transaction, Promotion::KIND, u32::MAX, u32::MAX).await? {
-            let id = u32::try_from(summary.id).unwrap_or_default();
-            let Some(BookEntry { record, state }) = read::<Promotion>(&transaction, id).await? else { continue };
-            if let Some(renamed) = following(&record, rename) {
-                self.write(&transaction, "", "saved", Some(&record), &renamed, state).await?;
-            }
-        }
+        self.rewrite(&transaction, |record| following(record, change, PromotionCopy::Record)).await?;
         // The tills' copy of a promotion that was stopped has another period than its record.
         let at_tills = catalogue::rules(&transaction).await?.promotions;
-        let renamed = at_tills.iter().filter_map(|promotion| following(promotion, rename));
-        let rows = renamed.map(|promotion| (promotion.id.to_string(), to_body(&promotion))).collect();
+        let changed = at_tills.iter().filter_map(|promotion| following(promotion, change, PromotionCopy::AtTills));
+        let rows = changed.map(|promotion| (promotion.id.to_string(), to_body(&promotion))).collect();
         datasets::put(&transaction, PROMOTIONS, rows).await?;
+        if let GoodsChange::Item(merge @ ItemMerge { kind: MergeKind::NewCode, .. }) = change {
+            self.move_prices(&transaction, merge).await?;
+        }
         self.commit(transaction).await
+    }
+
+    async fn move_prices(&self, transaction: &DatabaseTransaction, merge: &ItemMerge) -> Result<(), BookError> {
+        let recoded = |document: &PriceDocument| {
+            document.rows.iter().find(|row| row.item == merge.from)?;
+            let mut document = document.clone();
+            document.rows.iter_mut().for_each(|row| merge.follow(&mut row.item.0));
+            Some(document)
+        };
+        self.rewrite(transaction, recoded).await?;
+        if let Some(prices) = catalogue::prices(transaction, [merge.from.0.as_str()]).await?.remove(&merge.from.0) {
+            datasets::put(transaction, PRICES, vec![(merge.into.0.clone(), to_body(&prices))]).await?;
+            datasets::remove(transaction, PRICES, vec![merge.from.0.clone()]).await?;
+        }
+        Ok(())
+    }
+
+    /// Stores what `change` makes of each record, and leaves its state alone.
+    async fn rewrite<R: BookRecord>(
+        &self,
+        transaction: &DatabaseTransaction,
+        change: impl Fn(&R) -> Option<R>,
+    ) -> Result<(), BookError> {
+        for summary in storage::summaries(transaction, R::KIND, u32::MAX, u32::MAX).await? {
+            let id = u32::try_from(summary.id).unwrap_or_default();
+            let Some(BookEntry { record, state }) = read::<R>(transaction, id).await? else { continue };
+            if let Some(changed) = change(&record) {
+                self.write(transaction, "", "saved", Some(&record), &changed, state).await?;
+            }
+        }
+        Ok(())
     }
 }

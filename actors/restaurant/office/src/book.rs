@@ -1,10 +1,10 @@
 //! Changes the chain's menu. A change, its entries in the log and its webhook calls are one transaction.
 
 use db::changes::{self, LoggedChange};
-use domain::item::group::GroupRename;
+use domain::item::merge::GoodsChange;
 use restaurant::chain::log;
 use restaurant::chain::menus::{CHAIN_KEY, ChainMenus, store_key};
-use restaurant::setup::{MenuContent, follow_rename};
+use restaurant::setup::{MenuContent, follow_goods, follow_parts};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -104,12 +104,13 @@ impl MenuBook {
         edit.commit("").await.map_err(|error| anyhow::anyhow!("the first menu was not stored: {error:?}"))
     }
 
-    pub(crate) async fn follow_rename(&self, rename: &GroupRename) -> anyhow::Result<()> {
+    pub(crate) async fn follow_goods(&self, change: &GoodsChange) -> anyhow::Result<()> {
         let mut edit = self.edit().await?;
         let of_stores = edit.menus.stores.values_mut().map(|store| &mut store.overrides.entries);
         for entries in of_stores.chain([&mut edit.menus.chain.entries]) {
-            follow_rename(&edit.transaction, entries, rename).await?;
+            follow_goods(&edit.transaction, entries, change).await?;
         }
+        follow_parts(&mut edit.menus.chain.groups, change);
         if edit.menus.chain == edit.before.chain && edit.menus.stores == edit.before.stores {
             return Ok(());
         }

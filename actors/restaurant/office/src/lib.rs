@@ -41,8 +41,7 @@ pub fn register(context: &mut NodeContext, published: Notifier) -> Registration 
         PeriodicTask::spec("menu/use", Duration::ZERO, USE_CHECK_INTERVAL, async move || checked.notice_use().await);
     context.tree.group("menu", Strategy::OneForOne).child(check);
     let renamed = book.clone();
-    let renames =
-        program::items::group_follower(context, "menu/groups", async move |it| renamed.follow_rename(it).await);
+    let renames = program::items::goods_follower(context, "menu/goods", async move |it| renamed.follow_goods(it).await);
     context.tree.child(renames);
     Ok(Some(pages::pages(book)))
 }

@@ -48,7 +48,7 @@ const MENU: [MenuItem; 1] = [MenuItem {
     label: "menu-title",
     right: SetUpRestaurant,
     group: MenuGroup::Restaurant,
-    position: 19,
+    position: 40,
 }];
 
 type EditorPage = Page<SetUpRestaurant, MenuBook>;

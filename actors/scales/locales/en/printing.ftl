@@ -1,5 +1,5 @@
 ## Printing labels
-print-menu = Print labels
+print-menu = Labels
 labels-on-printer = Print on a label printer
 print-kind = Kind
 print-kind-barcode = Barcode labels
@@ -12,6 +12,10 @@ print-copies = Item and number of labels
 print-preview = Preview
 print-send = Print
 print-download = Download as ZPL
+print-pdf = Download the sheets
+print-used = Labels already used
+print-sheet-note = Print the file at its actual size, and try the first sheet on plain paper.
+print-sheet = Office printer: { $count } on a sheet ({ $product })
 print-note = Enter 0 to take an item off the list.
 print-outdated = List the shelf labels to replace
 print-new-list = Start a new list

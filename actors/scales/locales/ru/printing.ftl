@@ -1,5 +1,5 @@
 ## Печать этикеток
-print-menu = Печать этикеток
+print-menu = Этикетки
 labels-on-printer = Напечатать на принтере этикеток
 print-kind = Вид
 print-kind-barcode = Этикетки со штрихкодом
@@ -12,6 +12,10 @@ print-copies = Товар и число этикеток
 print-preview = Образец
 print-send = Напечатать
 print-download = Скачать файл ZPL
+print-pdf = Скачать листы
+print-used = Уже использовано
+print-sheet-note = Печатайте файл в реальном размере, а первый лист проверьте на обычной бумаге.
+print-sheet = Офисный принтер: { $count } на листе ({ $product })
 print-note = Чтобы убрать товар из списка, введите 0.
 print-outdated = Взять ценники, которые нужно заменить
 print-new-list = Начать новый список

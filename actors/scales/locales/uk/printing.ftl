@@ -1,5 +1,5 @@
 ## Друк етикеток
-print-menu = Друк етикеток
+print-menu = Етикетки
 labels-on-printer = Надрукувати на принтері етикеток
 print-kind = Вид
 print-kind-barcode = Етикетки зі штрихкодом
@@ -12,6 +12,10 @@ print-copies = Товар і кількість етикеток
 print-preview = Зразок
 print-send = Надрукувати
 print-download = Завантажити файл ZPL
+print-pdf = Завантажити аркуші
+print-used = Уже використано
+print-sheet-note = Друкуйте файл у справжньому розмірі, а перший аркуш перевірте на звичайному папері.
+print-sheet = Офісний принтер: { $count } на аркуші ({ $product })
 print-note = Щоб прибрати товар зі списку, введіть 0.
 print-outdated = Узяти цінники, які треба замінити
 print-new-list = Почати новий список

@@ -10,8 +10,10 @@ mod view;
 use actix_web::HttpResponse;
 use actix_web::http::header;
 use actix_web::web::{Query, block};
+use devices::label_printer::image::LabelImage;
 use devices::label_printer::zpl::ZplJob;
 use domain::ids::ItemCode;
+use pdf::sheets::{LabelSheets, SheetLabel};
 use web::body::FormBody;
 use web::forms::FormData;
 use web::forms::lenient::Lenient;
@@ -62,8 +64,8 @@ pub async fn act(page: LabelsPage, sent: FormBody<Lenient<PrintFields>>) -> Http
         _ if form.has_mistakes() => Err(HttpError::against_rules(page.tr("print-bad-copies"))),
         PrintAction::Print => print(&page, &form).await.map(Some),
         PrintAction::Replaced => mark_replaced(&page, &form).await.map(Some),
-        PrintAction::Download => match zpl(&page, &form).await {
-            Ok(job) => return Ok(file(&job)),
+        PrintAction::Download => match download(&page, &form).await {
+            Ok(file) => return Ok(file),
             Err(refusal) => Err(refusal),
         },
         PrintAction::AddFound => add_found(&page, &mut form).await.map(|()| None),
@@ -88,8 +90,12 @@ async fn add_found(page: &LabelsPage, form: &mut PrintForm) -> Result<(), HttpEr
     Ok(())
 }
 
-/// Draws the list with the prices that are in force now.
-async fn zpl(page: &LabelsPage, form: &PrintForm) -> Result<ZplJob, HttpError> {
+/// Draws the list with the prices that are in force now, and passes each label with its copies to `add`.
+async fn draw<T: Default + Send + 'static>(
+    page: &LabelsPage,
+    form: &PrintForm,
+    add: fn(&mut T, &LabelImage, u32),
+) -> Result<T, HttpError> {
     match form.list.labels() {
         0 => return Err(HttpError::against_rules(page.tr("print-empty"))),
         1..=LABELS_MAX => {}
@@ -105,9 +111,9 @@ async fn zpl(page: &LabelsPage, form: &PrintForm) -> Result<ZplJob, HttpError> {
     let kind = form.kind;
     let media = form.media();
     let draw = move || {
-        let mut job = ZplJob::default();
+        let mut job = T::default();
         for (item, line) in items.iter().zip(list.lines()) {
-            job.add(&layout::draw(kind, &writer.content(item), media), line.copies);
+            add(&mut job, &layout::draw(kind, &writer.content(item), media), line.copies);
         }
         job
     };
@@ -119,10 +125,22 @@ fn file(job: &ZplJob) -> HttpResponse {
     answer.content_type("application/octet-stream").insert_header(attachment("labels.zpl")).body(job.text().to_owned())
 }
 
+async fn download(page: &LabelsPage, form: &PrintForm) -> HttpResult {
+    let Some(sheet) = form.sheet() else { return Ok(file(&draw(page, form, ZplJob::add).await?)) };
+    let add = |labels: &mut Vec<SheetLabel>, image: &LabelImage, copies: u32| {
+        labels.push(SheetLabel { width: image.width, dots: image.dots(), copies: copies as usize });
+    };
+    let labels = draw(page, form, add).await?;
+    let dots_per_inch = sheet.media().resolution.dots_per_inch();
+    let sheets = LabelSheets { grid: sheet.grid, dots_per_inch, skipped: form.used, labels };
+    let pdf = block(move || sheets.to_pdf()).await.map_err(HttpError::internal)?;
+    Ok(HttpResponse::Ok().content_type("application/pdf").insert_header(attachment("labels.pdf")).body(pdf))
+}
+
 async fn print(page: &LabelsPage, form: &PrintForm) -> Result<String, HttpError> {
     let printer = form.printers.get(&form.printer_id);
     let printer = printer.ok_or_else(|| HttpError::against_rules(page.tr("printer-unknown")))?;
-    outcome::send(page, form.key, printer, zpl(page, form).await?).await
+    outcome::send(page, form.key, printer, draw(page, form, ZplJob::add).await?).await
 }
 
 async fn mark_replaced(page: &LabelsPage, form: &PrintForm) -> Result<String, HttpError> {

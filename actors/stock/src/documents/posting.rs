@@ -25,7 +25,7 @@ use crate::rules::document::{check_arrival, check_open, check_posting, outstandi
 use crate::rules::{MovementKey, MovementType, StockMovement, invoice_number, movements};
 use crate::sales::cursors::FRESH;
 use crate::sales::wrong_clocks;
-use crate::{StockError, StockTransaction, balances, catalogue, debts, setup};
+use crate::{StockError, StockTransaction, balances, catalogue, debts, merges, setup};
 
 /// An incident names at most this many items.
 const NAMED_MAX: usize = 10;
@@ -155,15 +155,21 @@ async fn complete_lines(
     // Goods that have left the catalogue may still be in stock.
     let delisted = codes.iter().copied().filter(|code| !items.contains_key(*code)).collect();
     let stocked = ledger::balances(transaction, &document.store, delisted).await?;
+    let successors = program::items::successors(transaction).await?;
+    let may_hand_over = document.kind == StockDocumentKind::Production && document.reference == movements::HANDOVER;
     let recipes = setup::recipes_of(transaction, Vec::from_iter(codes)).await?;
     let tax = read_tax_rules(transaction, Some(&document.store)).await?;
     let country = read_business(transaction).await?.country();
 
     let kind = document.kind;
     for (line, number) in document.lines[first..].iter_mut().take(ITEMS_AT_ONCE).zip(first + 1..) {
+        if may_hand_over && merges::is_handover(line, &successors) {
+            continue;
+        }
         let item = items.get(&line.item);
+        let is_merged = successors.current(&line.item) != line.item;
         let field = format!("{number}.item");
-        if item.is_none() && kind != StockDocumentKind::Arrival && !stocked.contains_key(&line.item) {
+        if item.is_none() && kind != StockDocumentKind::Arrival && !stocked.contains_key(&line.item) && !is_merged {
             return Err(validation_error!(field, "bad-item", given = line.item).into());
         }
         if recipes.is_made_to_order(&line.item, at.timestamp_millis())

@@ -223,3 +223,12 @@ pub(crate) async fn history(db: &dyn Executor, id: i64, limit: usize) -> Result<
         .fetch_all(db)
         .await
 }
+
+/// Returns the drafts and the open orders of all stores.
+pub(crate) async fn unfinished(db: &dyn Executor) -> Result<Vec<StockDocument>, DbErr> {
+    let drafts = Entity::find().filter(Column::State.eq(word_of(&DocumentState::Draft)));
+    let mut found = find(db, drafts.order_by_desc(Column::Id).limit(OPEN_MAX)).await?;
+    let orders = still_open().filter(is_kind(StockDocumentKind::Order));
+    found.extend(find(db, orders.order_by_desc(Column::Id).limit(OPEN_MAX)).await?);
+    Ok(found)
+}

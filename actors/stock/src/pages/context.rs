@@ -363,10 +363,15 @@ impl StockContext {
         figures: Vec<(&str, String)>,
         sections: Vec<Section>,
     ) -> PageResult {
-        let tabs = MENU.iter().filter(|line| self.page.is_relayed() && self.principal.may(line.right));
-        let tabs = tabs.map(|line| (line.href, self.tr(line.label))).collect();
         let figures = figures.into_iter().map(|(name, value)| KeyFigure::new(label(&self.l10n, name), value)).collect();
-        let layout = PageLayout { flash: self.flash.take(), tabs, tab, figures, sections, ..PageLayout::default() };
+        self.render_layout(title, tab, PageLayout { figures, sections, ..PageLayout::default() })
+    }
+
+    pub(super) fn render_layout(&self, title: String, tab: &'static str, layout: PageLayout) -> PageResult {
+        let tabs =
+            MENU[..super::RELAYED_TABS].iter().filter(|line| self.page.is_relayed() && self.principal.may(line.right));
+        let tabs = tabs.map(|line| (line.href, self.tr(line.label))).collect();
+        let layout = PageLayout { flash: self.flash.take(), tabs, tab, ..layout };
         Ok(self.page.render_sheet(&title, tab, &layout)?)
     }
 }

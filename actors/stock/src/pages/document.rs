@@ -12,17 +12,17 @@ use web::forms::lenient::{Lenient, parsed};
 use web::forms::{Form, button};
 use web::http_error::HttpError;
 use web::page::Page;
-use web::page_layout::{Flash, ROWS_SHOWN, Section};
+use web::page_layout::{Flash, PageLayout, ROWS_SHOWN, Section};
 use web::report::ReportBuilder;
 
 use super::context::{StockContext, ViewQuery};
 use super::editor::StockDraftForm;
 use super::item::place_name;
 use super::line_views::{ComparedDocument, LineFilter, LinePage};
-use super::listing::address_of;
+use super::listing::{address_of, list_of};
 use super::{
-    DOCUMENT, DOCUMENTS, ITEM, PageResult, SCAN, StockBackend, count_sheet, document_lines, draft_notices, editor,
-    import, label, matrix, order_paper, places,
+    DOCUMENT, DOCUMENTS, ITEM, PageResult, SCAN, StockBackend, count_sheet, document_lines, editor, import, label,
+    matrix, order_paper, places,
 };
 use crate::reports::{self, number};
 use crate::rights::{HandleGoods, ViewQuantities, ViewStock};
@@ -107,11 +107,11 @@ pub(super) async fn draw(
     let document = requested_document(context, query).await?;
     if query.view == count_sheet::VIEW && is_being_counted(context, &document) {
         let sections = count_sheet::sections(context, &document, refused).await?;
-        return context.render(title(context, &document).await?, DOCUMENTS, sections);
+        return context.render(title(context, &document).await?, list_of(context, document.kind), sections);
     }
     if query.view == matrix::VIEW && takes_matrix(context, &document) {
         let sections = matrix::sections(context, &document, refused).await?;
-        return context.render(title(context, &document).await?, DOCUMENTS, sections);
+        return context.render(title(context, &document).await?, list_of(context, document.kind), sections);
     }
     if context.view.format == order_paper::FORMAT {
         if !context.sees_costs() {
@@ -154,7 +154,7 @@ pub(super) async fn draw(
     let mut sections = vec![about, lines.files(&address_of(document.id, ""))];
     sections.extend(revaluations(context, &document).await?);
     sections.push(history(context, &document.store, document.id).await?);
-    context.render(title(context, &document).await?, DOCUMENTS, sections)
+    context.render(title(context, &document).await?, list_of(context, document.kind), sections)
 }
 
 fn next_page(context: &StockContext, from: usize) -> (String, String) {
@@ -197,17 +197,14 @@ async fn draw_draft(
     if let Some(waiting) = last_import.as_ref().filter(|last| last.is_waiting && refused.is_none()) {
         return import::draw_preview(context, draft, waiting, Flash::default()).await;
     }
-    let mut about = Section::new(context.tr("about"));
-    about.facts.push((label(&context.l10n, "store"), context.store_name(&draft.store)));
-    if draft.kind == StockDocumentKind::Arrival {
-        about.facts.push((label(&context.l10n, "from_store"), context.store_name(&draft.party)));
-    }
-    about.links = links(context, compared).await?;
+    let mut links = links(context, compared).await?;
     if draft.kind != StockDocumentKind::Order {
-        about.links.push(places::link(context, &draft.store));
+        links.push(places::link(context, &draft.store));
     }
-    let mut sections = vec![about];
-    sections.extend(draft_notices::section(context, compared).await?);
+    if !draft.lines.is_empty() {
+        links.extend(Section::default().files(&address_of(draft.id, "")).links);
+    }
+    let mut sections = Vec::new();
 
     let lacking = compared.page(context, 0, ROWS_SHOWN, LineFilter::Lacking).await?;
     if !lacking.views.is_empty() {
@@ -223,14 +220,20 @@ async fn draw_draft(
     let page = compared.page(context, from, ROWS_SHOWN, LineFilter::Own).await?;
     let unknown = page.views.iter().map(|view| view.line).filter(|line| page.names.get(&line.item).is_empty());
     sections.extend(offer_new_items(context, draft.id, &Vec::from_iter(unknown)));
-    let mut edit = editor::section(context, compared, &page, refused).await?;
     if page.has_more {
-        edit.links.push(next_page(context, from + ROWS_SHOWN));
+        links.insert(0, next_page(context, from + ROWS_SHOWN));
     }
-    sections.push(if draft.lines.is_empty() { edit } else { edit.files(&address_of(draft.id, "")) });
+    let cards = editor::form_html(context, compared, &page, refused, links).await?;
     sections.extend(last_import.map(|last| import::file_section(context, draft, &last)));
-    sections.push(history(context, &draft.store, draft.id).await?);
-    context.render_with(title(context, draft).await?, DOCUMENTS, draft_notices::figures(context, compared), sections)
+    sections.push(history(context, &draft.store, draft.id).await?.folded());
+    let mut title = title(context, draft).await?;
+    if draft.kind.has_supplier() && context.stores().await?.len() > 1 {
+        title = dotted(&[&title, &context.store_name(&draft.store)]);
+    } else if draft.kind == StockDocumentKind::Arrival {
+        title =
+            dotted(&[&title, &format!("{}: {}", label(&context.l10n, "from_store"), context.store_name(&draft.party))]);
+    }
+    context.render_layout(title, list_of(context, draft.kind), PageLayout { cards, sections, ..PageLayout::default() })
 }
 
 fn view_address(document: &StockDocument, view: &str) -> String {

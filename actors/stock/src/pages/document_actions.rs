@@ -7,15 +7,13 @@ use web::address::with_query;
 use web::body::FormBody;
 use web::forms::lenient::Lenient;
 use web::page::Page;
-use web::page_layout::redirect;
+use web::page_layout::{ROWS_SHOWN, redirect};
 
 use super::context::{StockContext, ViewQuery};
 use super::document::{self, StockDocumentQuery};
 use super::editor::{self, DocumentAction, StockDraftForm};
 use super::listing::address_of;
-use super::{
-    DOCUMENT, DOCUMENTS, PageResult, StockBackend, StockPageError, draft_notices, import, matrix, order_paper,
-};
+use super::{DOCUMENT, PageResult, StockBackend, StockPageError, draft_notices, import, matrix, order_paper};
 use crate::rights::HandleGoods;
 use crate::rules::document::orders::OrderRest;
 use crate::rules::document::outstanding;
@@ -86,9 +84,15 @@ async fn apply(
     let from = query.first_line(context, &document);
     Ok(NextStep::Go(match action {
         DocumentAction::Save => {
-            let draft = editor::read(context, form, document, from).await?;
+            let mut draft = editor::read(context, form, document, from).await?;
+            if form.add.is_empty() {
+                stock.save(who, draft).await?;
+                return Ok(NextStep::Go(context.address_with("done", "saved")));
+            }
+            editor::add_line(context, &mut draft, &form.add).await?;
+            let last_page = (draft.lines.len() - 1) / ROWS_SHOWN * ROWS_SHOWN;
             stock.save(who, draft).await?;
-            context.address_with("done", "saved")
+            with_query(DOCUMENT, [("id", id.to_string().as_str()), ("from", &last_page.to_string())])
         }
         DocumentAction::AddCounts if document.kind == StockDocumentKind::Count => {
             stock.save(who, editor::add_counts(context, form, document).await?).await?;
@@ -110,7 +114,7 @@ async fn apply(
         }
         DocumentAction::Delete => {
             stock.delete(who, id, form.version()?).await?;
-            with_query(DOCUMENTS, [("done", "deleted")])
+            with_query(super::listing::list_of(context, document.kind), [("done", "deleted")])
         }
         DocumentAction::Reverse => {
             stock.reverse(who, id).await?;

@@ -8,7 +8,6 @@ use domain::stock::document::{StockDocument, StockDocumentKind};
 use domain::validation::ValidationError;
 use domain::validation_error;
 use web::forms::{Field, FieldKind};
-use web::page_layout::Section;
 
 use super::context::StockContext;
 use super::editor::StockDraftForm;
@@ -102,10 +101,8 @@ pub(super) async fn consent_field(
     Ok((!claimed.is_empty()).then(|| context.field("is_for_kept_goods", FieldKind::Flag)))
 }
 
-pub(super) async fn section(
-    context: &StockContext,
-    draft: &ComparedDocument<'_>,
-) -> Result<Option<Section>, StockError> {
+/// It is empty if there is nothing to say.
+pub(super) async fn html(context: &StockContext, draft: &ComparedDocument<'_>) -> Result<String, StockError> {
     let review = &draft.review;
     let mut notices = Vec::new();
     let mut short = Vec::new();
@@ -153,12 +150,7 @@ pub(super) async fn section(
         };
         notices.push(DraftNotice { text, items: Vec::new() });
     }
-    if notices.is_empty() {
-        return Ok(None);
-    }
-    let mut section = Section::new(context.tr("before-posting"));
-    section.html = NoticesTemplate { notices }.render().map_err(rows::unreadable)?;
-    Ok(Some(section))
+    Ok(NoticesTemplate { notices }.render().map_err(rows::unreadable)?)
 }
 
 /// Returns the totals of a draft's saved lines, each with the name of its column.
@@ -168,7 +160,11 @@ pub(super) fn figures(context: &StockContext, draft: &ComparedDocument) -> Vec<(
     if document.kind.has_supplier() && !document.lines.is_empty() && context.sees_costs() {
         let net = document.amount();
         let gross = document.gross_amount();
-        return vec![("net", amount(net)), ("vat", amount(gross - net)), ("gross", amount(gross))];
+        let mut figures = vec![("net", amount(net)), ("vat", amount(gross - net)), ("gross", amount(gross))];
+        if let Some(total) = document.invoice_total {
+            figures.extend([("invoice_total", amount(total)), ("difference", amount(gross - total))]);
+        }
+        return figures;
     }
     if document.kind != StockDocumentKind::Count || draft.review.items.is_empty() {
         return Vec::new();

@@ -1,5 +1,6 @@
 //! The form of a draft: its fields, and what it sends back.
 
+mod adding;
 mod lines_table;
 mod reading;
 
@@ -16,10 +17,10 @@ use serde_json::{Value, json};
 use strum::VariantArray;
 use web::forms::lenient::filled_rows;
 use web::forms::{self, Field, FieldKind, choice};
-use web::page_layout::Section;
 use web::places::store_choices;
 use web::texts::Localizer;
 
+pub(super) use self::adding::add_line;
 pub(super) use self::reading::{TypedLineReader, add_counts, read, set_matrix};
 use super::context::StockContext;
 use super::line_views::{ComparedDocument, LinePage};
@@ -62,6 +63,10 @@ pub(super) struct StockDraftForm {
     rest: String,
     #[serde(deserialize_with = "filled_rows")]
     lines: Vec<LineRow>,
+    /// It names goods that get a new line.
+    pub(super) add: String,
+    /// It is the index of a line that is to go.
+    remove: String,
     /// If it is given, all variants of a matrix get it.
     matrix_price: String,
     /// The import of a file into the draft posts to the same address.
@@ -86,9 +91,12 @@ impl StockDraftForm {
         [OrderRest::Follows, OrderRest::Closed].into_iter().find(|rest| word_of(rest) == self.rest)
     }
 
-    /// A saved line is removed by clearing its item.
+    /// A saved line is removed by its button, or by clearing its item.
     fn rows(&self) -> Vec<&LineRow> {
-        self.lines.iter().filter(|row| row.index.is_empty() || !row.item.is_empty()).collect()
+        self.lines
+            .iter()
+            .filter(|row| row.index.is_empty() || (!row.item.is_empty() && row.index != self.remove))
+            .collect()
     }
 
     pub(super) fn matrix_price(&self) -> &str {
@@ -184,7 +192,6 @@ async fn header_fields(context: &StockContext, draft: &StockDocument) -> Result<
     if kind.has_supplier() && kind != StockDocumentKind::Order {
         fields.push(context.field("reference", FieldKind::Text));
         fields.push(context.field("invoice_day", FieldKind::Day));
-        fields.extend(kind.is_invoiced().then(|| context.field("pay_by", FieldKind::Day)));
         fields.extend(context.sees_costs().then(|| context.field("invoice_total", FieldKind::Amount)));
     }
     if kind == StockDocumentKind::LandedCost {
@@ -198,11 +205,14 @@ async fn header_fields(context: &StockContext, draft: &StockDocument) -> Result<
         fields.push(context.field("reason", FieldKind::Choice(reasons)));
     }
 
+    if kind == StockDocumentKind::Count {
+        fields.push(context.field("is_full", FieldKind::Flag));
+    }
     if kind == StockDocumentKind::Order {
         fields.push(context.field("due", FieldKind::Day));
-    } else {
-        fields.push(context.field("at", FieldKind::Moment));
     }
+    // Goods cannot be moved without their places, so those are not folded away.
+    let first_rare = fields.len() + if kind == StockDocumentKind::Move { 2 } else { 0 };
     if !matches!(kind, StockDocumentKind::Order | StockDocumentKind::LandedCost) {
         let places = places::choices(context, &draft.store, &draft.place).await?;
         fields.push(context.field("place", FieldKind::Choice(places)));
@@ -211,12 +221,14 @@ async fn header_fields(context: &StockContext, draft: &StockDocument) -> Result<
         let places = places::choices(context, &draft.store, &draft.party).await?;
         fields.push(context.field("to_place", FieldKind::Choice(places)));
     }
+    fields.extend((kind != StockDocumentKind::Order).then(|| context.field("at", FieldKind::Moment)));
+    fields.extend(kind.is_invoiced().then(|| context.field("pay_by", FieldKind::Day)));
     fields.push(context.field("note", FieldKind::Text));
-    if kind == StockDocumentKind::Count {
-        fields.push(context.field("is_full", FieldKind::Flag));
-    }
 
     fields[0] = fields[0].clone().heading(context.tr("about"));
+    if first_rare > 0 {
+        fields[first_rare] = fields[first_rare].clone().folded(context.tr("more-details"));
+    }
     Ok(fields)
 }
 
@@ -262,28 +274,39 @@ struct EditorTemplate<'a> {
     hidden: Vec<(&'static str, String)>,
     header: String,
     lines: String,
-    /// These fields stand beside the buttons.
+    /// These fields answer the notices.
     consent: String,
+    notices: String,
     may_close_order: bool,
+    post_label: String,
+    note: String,
+    /// It is what was typed to add a line, if that has failed.
+    add: &'a str,
+    add_error: Option<String>,
+    /// It leads to the form of a new item for that text.
+    new_item: Option<(String, String)>,
+    figures: Vec<(String, String)>,
+    links: Vec<(String, String)>,
 }
 
-/// The form has one page of the lines.
-async fn form_html(
+/// The form has one page of the lines. `links` lead to the draft's other pages.
+pub(super) async fn form_html(
     context: &StockContext,
     compared: &ComparedDocument<'_>,
     page: &LinePage<'_>,
     refused: Option<&StockDraftForm>,
+    links: Vec<(String, String)>,
 ) -> Result<String, StockError> {
     use DocumentAction::{Delete, Post, PostAndClose, Save};
     let draft = compared.document;
     let refused = refused.filter(|form| matches!(form.action, Save | Post | PostAndClose | Delete));
-    let mut fields = header_fields(context, draft).await?;
+    let fields = header_fields(context, draft).await?;
+    let mut consent = Vec::from_iter(draft_notices::consent_field(context, compared).await?);
     let typed_at = refused.and_then(|form| context.moment(&draft.store, "at", &form.at).ok().flatten());
     let saved_at = draft.at.filter(|_| draft.replaces == 0);
     if is_long_ago(context, typed_at.or(saved_at)) {
-        fields.push(context.field("is_date_right", FieldKind::Flag));
+        consent.push(context.field("is_date_right", FieldKind::Flag));
     }
-    let consent = draft_notices::consent_field(context, compared).await?;
 
     let flash = context.flash();
     let values = match refused {
@@ -306,28 +329,30 @@ async fn form_html(
         hidden.push(("rest", word_of(&OrderRest::Follows).to_owned()));
     }
 
+    let add = refused.map_or("", |form| form.add.as_str());
+    let add_error = context.errors().into_iter().find(|invalid| invalid.field == adding::FIELD);
+    let kind = word_of(&draft.kind).replace('_', "-");
+    let figures = draft_notices::figures(context, compared).into_iter();
+    let items =
+        crate::catalogue::items(context.db(), page.views.iter().map(|view| view.line.item.as_str()).collect()).await?;
     let template = EditorTemplate {
         l10n: &context.l10n,
-        address: context.current_address(),
+        address: context.address_with("done", ""),
         hidden,
         header: render(&fields)?,
-        lines: lines_table::render(context, compared, page, refused.map(StockDraftForm::rows))?,
-        consent: render(consent.as_slice())?.trim().to_owned(),
+        lines: lines_table::render(context, compared, page, &items, refused.map(StockDraftForm::rows))?,
+        consent: render(&consent)?.trim().to_owned(),
+        notices: draft_notices::html(context, compared).await?,
         may_close_order,
+        post_label: context.l10n.find(&format!("post-{kind}")).unwrap_or_else(|| context.tr("post")),
+        note: context.tr(&format!("note-{kind}")),
+        add,
+        new_item: add_error.as_ref().and_then(|_| adding::new_item_link(context, draft, add)),
+        add_error: add_error.map(|invalid| forms::as_sentence(&forms::explain(&context.l10n, &invalid))),
+        figures: figures.map(|(name, value)| (super::label(&context.l10n, name), value)).collect(),
+        links,
     };
     Ok(template.render().map_err(rows::unreadable)?)
-}
-
-pub(super) async fn section(
-    context: &StockContext,
-    compared: &ComparedDocument<'_>,
-    page: &LinePage<'_>,
-    refused: Option<&StockDraftForm>,
-) -> Result<Section, StockError> {
-    let note = context.tr(&format!("note-{}", word_of(&compared.document.kind).replace('_', "-")));
-    let mut edit = Section::new(context.tr("edit")).note(note);
-    edit.html = form_html(context, compared, page, refused).await?;
-    Ok(edit)
 }
 
 fn is_long_ago(context: &StockContext, at: Option<DateTime<FixedOffset>>) -> bool {

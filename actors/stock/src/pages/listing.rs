@@ -19,13 +19,48 @@ use web::page_layout::{ROWS_SHOWN, Section, redirect};
 use web::report::{ReportBuilder, ReportTable};
 
 use super::context::{FILE_ROWS_MAX, StockContext, StoreSelection, ViewQuery, parse_day};
-use super::{DOCUMENT, DOCUMENTS, PageResult, StockBackend};
+use super::{COUNTS, DELIVERIES, DOCUMENT, DOCUMENTS, PURCHASES, PageResult, StockBackend};
 use crate::StockError;
 use crate::documents::queries::{self, StockDocumentSummary};
 use crate::rights::{HandleGoods, ViewQuantities};
 use crate::suppliers::Supplier;
+use askama::Template;
+use web::forms::Choice;
+use web::page_layout::PageLayout;
+use web::places::store_choices;
+use web::texts::Localizer;
 
 const SUPPLIER_DOCUMENTS_SHOWN: usize = 10;
+
+/// It is a line of the menu that lists some kinds of documents. Its main button begins one of the first kind.
+struct DocumentList {
+    path: &'static str,
+    title: &'static str,
+    kinds: &'static [StockDocumentKind],
+}
+
+const LISTS: [DocumentList; 3] = {
+    use StockDocumentKind::{Count, CreditNote, Delivery, LandedCost, Order, SupplierReturn, WriteOff};
+    [
+        DocumentList {
+            path: DELIVERIES,
+            title: "tab-deliveries",
+            kinds: &[Delivery, SupplierReturn, CreditNote, LandedCost],
+        },
+        DocumentList { path: PURCHASES, title: "tab-purchases", kinds: &[Order] },
+        DocumentList { path: COUNTS, title: "tab-counts", kinds: &[Count, WriteOff] },
+    ]
+};
+
+fn list_at(path: &str) -> Option<&'static DocumentList> {
+    LISTS.iter().find(|list| list.path == path)
+}
+
+/// Returns the line of the menu under which a document stands.
+pub(super) fn list_of(context: &StockContext, kind: StockDocumentKind) -> &'static str {
+    let list = LISTS.iter().find(|list| list.kinds.contains(&kind) && !context.page.is_relayed());
+    list.map_or(DOCUMENTS, |list| list.path)
+}
 
 #[derive(Default, Deserialize, JsonSchema)]
 #[schemars(default)]
@@ -78,6 +113,7 @@ pub(super) async fn find_documents(
             filter.and(&format!("{column} = ?"), word);
         }
     }
+    filter.among("kind", list_at(context.path).map(|list| list.kinds.iter().map(word_of).collect()));
     if !query.supplier.is_empty() {
         filter.and("party = ?", query.supplier.replace('\0', ""));
         let kinds = StockDocumentKind::VARIANTS.iter().filter(|kind| kind.has_supplier());
@@ -104,8 +140,10 @@ pub(super) async fn page(
     page: Page<ViewQuantities, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
     query: Query<Lenient<StockDocumentsQuery>>,
+    request: actix_web::HttpRequest,
 ) -> PageResult {
-    let context = &StockContext::new(page.erase_right(), DOCUMENTS, view);
+    let path = list_at(request.path()).map_or(DOCUMENTS, |list| list.path);
+    let context = &StockContext::new(page.erase_right(), path, view);
     draw(context, &query).await
 }
 
@@ -119,7 +157,9 @@ async fn draw(context: &StockContext, query: &StockDocumentsQuery) -> PageResult
         return context.file("documents", table).await;
     }
 
-    let mut list = context.table(context.tr("tab-documents"), &table, |row| Some(address_of(found[row].id, "")));
+    let own = list_at(context.path);
+    let title = context.tr(own.map_or("tab-documents", |list| list.title));
+    let mut list = context.table(title.clone(), &table, |row| Some(address_of(found[row].id, "")));
     list.filter = Some(filter_form(context, &stores, store, &suppliers));
     if found.len() == ROWS_SHOWN
         && let Some(last) = found.last()
@@ -127,12 +167,36 @@ async fn draw(context: &StockContext, query: &StockDocumentsQuery) -> PageResult
         list.links.push((context.tr("next-page"), context.address_with("before", &last.id.to_string())));
     }
 
-    let mut sections = Vec::new();
-    if context.principal.may(HandleGoods) {
-        sections.push(new_document_section(context, &stores, store));
+    let mut layout = PageLayout::default();
+    match own {
+        _ if !context.principal.may(HandleGoods) => {}
+        Some(own) => layout.cards = new_buttons(context, own, &stores, store)?,
+        None => layout.sections.push(new_document_section(context, &stores, store)),
     }
-    sections.push(list.files(&context.current_address()));
-    context.render(context.tr("tab-documents"), DOCUMENTS, sections)
+    layout.sections.push(list.files(&context.current_address()));
+    context.render_layout(title, context.path, layout)
+}
+
+#[derive(Template)]
+#[template(path = "new_document.html")]
+struct NewButtons<'a> {
+    l10n: &'a Localizer,
+    stores: Vec<Choice>,
+    /// The last is the main one.
+    kinds: Vec<Choice>,
+}
+
+fn new_buttons(
+    context: &StockContext,
+    list: &DocumentList,
+    stores: &BTreeSet<String>,
+    store: &str,
+) -> Result<String, StockError> {
+    let kinds = list.kinds.iter().take(2).rev().filter(|kind| context.may_write(**kind)).map(word_of);
+    let kinds = kinds.map(|kind| choice(kind, context.tr(&format!("begin-{}", kind.replace('_', "-"))))).collect();
+    let offered = stores.iter().filter(|code| store.is_empty() || *code == store);
+    let stores = store_choices(&context.directory(), offered, &[]);
+    Ok(NewButtons { l10n: &context.l10n, stores, kinds }.render().map_err(crate::rows::unreadable)?)
 }
 
 /// Lists the latest orders, deliveries and returns on the page of a supplier.
@@ -189,21 +253,24 @@ fn filter_form(
     store: &str,
     suppliers: &BTreeMap<String, Supplier>,
 ) -> Form {
-    let kinds = StockDocumentKind::VARIANTS.iter().filter(|kind| context.sees_costs() || !kind.changes_cost());
+    let listed = list_at(context.path).map_or(StockDocumentKind::VARIANTS, |list| list.kinds);
+    let kinds = listed.iter().filter(|kind| context.sees_costs() || !kind.changes_cost());
     let mut kinds = context.word_choices(kinds.map(word_of));
     kinds.insert(0, choice("", context.tr("any")));
     let mut states = context.word_choices(DocumentState::VARIANTS.iter().map(word_of).chain(["open"]));
     states.insert(0, choice("", context.tr("any")));
 
     let mut fields = Vec::from_iter(context.store_field(stores, store, StoreSelection::OneOrAll));
-    fields.push(context.filter("kind", FieldKind::Choice(kinds)));
+    fields.extend((listed.len() > 1).then(|| context.filter("kind", FieldKind::Choice(kinds))));
     fields.push(context.filter("state", FieldKind::Choice(states)));
     let mut suppliers = super::suppliers::choices(context, suppliers);
     suppliers[0].label = context.tr("any");
-    fields.push(context.filter("supplier", FieldKind::Choice(suppliers)));
-    fields.push(context.filter("reference", FieldKind::Search));
+    if listed.iter().any(|kind| kind.has_supplier()) {
+        fields.push(context.filter("supplier", FieldKind::Choice(suppliers)));
+        fields.push(context.filter("reference", FieldKind::Search));
+    }
     fields.push(context.filter("day", FieldKind::Day));
-    Form::get(DOCUMENTS, fields, context.tr("show"))
+    Form::get(context.path, fields, context.tr("show"))
 }
 
 /// An arrival is made from its transfer, and a landed cost from its delivery.

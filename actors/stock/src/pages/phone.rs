@@ -64,7 +64,7 @@ struct TakenScan {
     total: String,
 }
 
-pub(super) fn assets() -> [GuardedRoute; 5] {
+pub(super) fn assets() -> [GuardedRoute; 6] {
     macro_rules! asset {
         ($name:literal, $kind:literal) => {
             get(concat!("/stock/", $name), Some(HandleGoods), |route| {
@@ -81,6 +81,7 @@ pub(super) fn assets() -> [GuardedRoute; 5] {
         asset!("offline.js", "text/javascript"),
         asset!("scan.css", "text/css"),
         asset!("lines.css", "text/css"),
+        asset!("lines.js", "text/javascript"),
     ]
 }
 

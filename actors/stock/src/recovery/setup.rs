@@ -24,6 +24,7 @@ use crate::{Stock, StockError};
 #[serde(rename_all = "snake_case")]
 pub(crate) enum SetupStep {
     Terms { store: String, item: String, supplier: Option<String>, pack: Option<Quantity>, least: Option<Quantity> },
+    Cost { item: String, price: Option<domain::money::Price> },
     Recipes { by_item: BTreeMap<String, Recipe>, from_ms: i64 },
     Margins { rules: Vec<MarginRule>, is_vat_on_top: bool },
     Warehouse(String),
@@ -36,7 +37,7 @@ impl SetupStep {
     fn subject(&self) -> String {
         let listed = |items: Vec<&str>| items.join(", ");
         match self {
-            SetupStep::Terms { item, .. } => format!("Terms of {item}"),
+            SetupStep::Terms { item, .. } | SetupStep::Cost { item, .. } => format!("Terms of {item}"),
             SetupStep::Recipes { by_item, .. } => {
                 format!("Recipe of {}", listed(by_item.keys().map(String::as_str).collect()))
             }
@@ -107,6 +108,7 @@ impl Stock {
             SetupStep::Terms { store, item, supplier, pack, least } => {
                 self.put_terms(&store, &item, SupplyTerms { supplier, price: None, pack, least }).await
             }
+            SetupStep::Cost { item, price } => self.put_cost(&item, price).await,
             SetupStep::Recipes { by_item, from_ms } => self.put_recipes_from(by_item, Some(from_ms)).await,
             SetupStep::Margins { rules, is_vat_on_top } => self.put_margin_rules(rules, is_vat_on_top).await,
             SetupStep::Warehouse(code) => self.add_warehouse(&code).await,

@@ -110,13 +110,14 @@ async fn uncosted_revenue(
 }
 
 async fn read_table(period: StockPeriod<'_>, by: &str) -> ReportResult {
+    let sold = if period.is_before_upgrade { SOLD.to_owned() } else { crate::merges::current_code_sql(SOLD) };
     let (by, key) = match by {
         "store" => ("store", "store".to_owned()),
         "day" => ("day", "CAST(day AS TEXT)".to_owned()),
-        "group" => ("group", format!("COALESCE((SELECT item_group FROM stock_item WHERE code = {SOLD}), '')")),
-        "supplier" => ("supplier", setup::supplier_sql("days.store", SOLD)),
-        "style" => ("style", format!("COALESCE((SELECT product FROM stock_item WHERE code = {SOLD}), {SOLD})")),
-        _ => ("item", SOLD.to_owned()),
+        "group" => ("group", format!("COALESCE((SELECT item_group FROM stock_item WHERE code = {sold}), '')")),
+        "supplier" => ("supplier", setup::supplier_sql("days.store", &sold)),
+        "style" => ("style", format!("COALESCE((SELECT product FROM stock_item WHERE code = {sold}), {sold})")),
+        _ => ("item", sold),
     };
 
     let mut found = read_rows(&period, &key).await?;

@@ -14,6 +14,9 @@ use domain::word::word_of;
 use super::recipe::Recipes;
 use super::{ExpiryLots, MovementKey, MovementLink, MovementType, PER_LINE, StockMovement, StockValue, lots};
 
+/// A production with this reference hands goods from one code of an item to another, in either direction.
+pub(crate) const HANDOVER: &str = "merge";
+
 fn line_movement(
     document: &StockDocument,
     index: usize,
@@ -154,7 +157,7 @@ pub(crate) fn of_products(
     for (index, line) in document.lines.iter().enumerate() {
         let product = line_movement(document, index, PER_LINE - 1, MovementType::Production, line.quantity);
         let cost = taken.get(&(product.key.line / PER_LINE)).copied().unwrap_or_default();
-        let link = (!recipes.leads_back(&line.item)).then_some(MovementLink::Made);
+        let link = (document.reference != HANDOVER && !recipes.leads_back(&line.item)).then_some(MovementLink::Made);
         movements.push(StockMovement { cost: Some(cost), link, ..product });
     }
     movements

@@ -78,11 +78,7 @@ impl MarginRule {
     }
 
     fn covers(&self, group: &str) -> bool {
-        if self.group.is_empty() {
-            return true;
-        }
-        let Some(rest) = group.strip_prefix(&self.group) else { return false };
-        rest.is_empty() || rest.trim_start().starts_with(['/', '>'])
+        self.group.is_empty() || domain::item::group::is_within(group, &self.group)
     }
 
     /// The price of goods that cost `cost`, with `vat` in it.

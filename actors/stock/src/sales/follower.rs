@@ -83,6 +83,7 @@ impl SalesFollower {
         let posted = self.post_round(&share, &steps).await;
         if is_new_round && !backlog.is_unused.load(Ordering::Relaxed) {
             self.stock.settle_costs().await?;
+            self.stock.hand_over_rests().await?;
         }
         posted
     }

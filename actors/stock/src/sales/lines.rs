@@ -121,6 +121,9 @@ impl<'a> ReceiptBatch<'a> {
         let code = line.code.0.as_str();
         self.posting.sums_of(receipt.store.as_str()).sold(day, kind, code, sold, revenue);
 
+        if !line.facts.moves_stock() {
+            return;
+        }
         let dish = line.facts.dish.unwrap_or_default();
         let traded = TradedItem { code, quantity: line.quantity, at_ms, is_service: line.fiscal.is_service, dish };
         let parts = if is_sale { traded.taken(&self.recipes) } else { traded.brought_back(&self.recipes) };

@@ -44,7 +44,7 @@ const MEMBERSHIP: &str = "/programme/venues/{store}/membership";
 const REFUSALS: &str = "/programme/venues/{store}/refusals";
 
 const MENU: [MenuItem; 1] =
-    [MenuItem { href: PATH, label: "chain-title", right: ManageTickets, group: MenuGroup::Tickets, position: 35 }];
+    [MenuItem { href: PATH, label: "chain-title", right: ManageTickets, group: MenuGroup::Tickets, position: 11 }];
 
 type BookerPage = Page<ManageTickets, ProgrammeBook>;
 

@@ -338,7 +338,8 @@ fn is_asking(till: &TillView, answer: &Result<TillReply, CommandFailure>) -> boo
 fn pick_ticket_line(host: &mut dyn ScreenHost, ticket: TicketId) -> bool {
     let Some(sale) = host.returned_sale() else { return false };
     let sold = sale.lines.iter().filter(|line| line.ticket == Some(ticket::key(ticket)));
-    let lines: Vec<_> = sold.map(|line| ReturnLine { line: line.line, quantity: Quantity::ONE }).collect();
+    let lines: Vec<_> =
+        sold.map(|line| ReturnLine { line: line.line, quantity: Quantity::ONE, reason: None }).collect();
     host.pick_for_return(&lines)
 }
 

@@ -21,7 +21,7 @@ const PATH: &str = "/tickets/agents";
 const TOKEN_BYTES: usize = 16;
 
 pub(super) const MENU_ITEM: MenuItem =
-    MenuItem { href: PATH, label: "agents-title", right: ManageTickets, group: MenuGroup::Tickets, position: 55 };
+    MenuItem { href: PATH, label: "agents-title", right: ManageTickets, group: MenuGroup::Tickets, position: 51 };
 
 pub(super) fn routes() -> [GuardedRoute; 2] {
     [get(PATH, Some(ManageTickets), |route| route.to(page)), post(PATH, Some(ManageTickets), |route| route.to(act))]

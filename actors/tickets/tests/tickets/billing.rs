@@ -236,7 +236,7 @@ fn a_box_office_exchanges_online_tickets_and_never_pays_to_a_card_or_twice() {
         online.on_sale(THEATRE, 20 * DAY).await;
         let purchase = buy(&online, "3").await;
         let sale = arrived(&online, purchase.receipt).await;
-        let line = |line| vec![ReturnLine { line, quantity: Quantity::ONE }];
+        let line = |line| vec![ReturnLine { line, quantity: Quantity::ONE, reason: None }];
         let offer_for = async |index| {
             let found =
                 online.office(1).ask::<FoundTicket>(&TicketRequest::Find(ticket_number(&purchase, index))).await;

@@ -27,7 +27,7 @@ fn at_tariff(tariff: &str, seats: impl IntoIterator<Item = u32>) -> TicketOrder 
 }
 
 fn lines(numbers: impl IntoIterator<Item = u32>) -> Vec<ReturnLine> {
-    numbers.into_iter().map(|line| ReturnLine { line, quantity: Quantity::ONE }).collect()
+    numbers.into_iter().map(|line| ReturnLine { line, quantity: Quantity::ONE, reason: None }).collect()
 }
 
 pub(crate) fn first_ticket(sale: &Receipt) -> TicketId {

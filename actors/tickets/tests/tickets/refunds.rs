@@ -87,7 +87,10 @@ fn an_exchange_frees_the_old_seat_and_takes_the_difference() {
         let session = house.session(RED).await;
         let (sale, old) = house.sell(1, seats(session, [0])).await;
         house.agree().await;
-        let exchange = |quantity| TillCommand::Exchange { of: sale.uid, lines: vec![ReturnLine { line: 1, quantity }] };
+        let exchange = |quantity| TillCommand::Exchange {
+            of: sale.uid,
+            lines: vec![ReturnLine { line: 1, quantity, reason: None }],
+        };
         assert!(house.key(1, exchange(Quantity::from_thousandths(500))).await.is_err());
         house.key(1, exchange(Quantity::ONE)).await.expect("it comes back");
         assert_eq!(house.add(1, seats(session, [150])).await, Ok(money("250")));
@@ -174,7 +177,7 @@ fn a_part_goes_back_to_the_card_with_its_share_of_vat_and_the_popcorn_is_still_r
         let sale = house.pay(1, Card, money("2750.01")).await.expect("paid");
         house.agree().await;
         for (line, amount, vat) in [(1, "720.00", "129.84"), (2, "350.00", "63.11")] {
-            let lines = vec![ReturnLine { line, quantity: Quantity::ONE }];
+            let lines = vec![ReturnLine { line, quantity: Quantity::ONE, reason: None }];
             let back = house.key(1, TillCommand::Return { of: Some(sale.uid), lines, tender: Card }).await;
             let back = back.expect("refunded").receipt.expect("closed");
             let paid = Vec::from_iter(back.tenders.iter().map(|it| (it.tender, it.amount)));

@@ -8,8 +8,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use db::QueryExt;
+use domain::hours::Hours;
 use domain::ids::ItemCode;
 use messages::v1::catalogue::{ITEM_PICTURES, Item};
+use messages::v1::till::GoodsTax;
 use sea_orm::{DbErr, FromQueryResult};
 use tokio::sync::{Mutex, watch};
 
@@ -18,6 +20,7 @@ use super::{Catalogue, rows};
 /// Further groups and goods are found by the search.
 const GROUPS_MAX: usize = 60;
 const TILES_MAX: usize = 120;
+const RULES_MAX: usize = 32;
 const PAGE_ROWS: usize = 500;
 /// The index rests this many times as long as it took to make, so that a busy catalogue leaves the processor alone.
 const REST_FACTOR: u32 = 20;
@@ -38,6 +41,16 @@ pub struct TileGroup {
     tiles: BTreeMap<TileRank, ItemCode>,
     /// The group has more goods than tiles.
     pub is_cut: bool,
+    /// It counts the items by their rules, up to [`RULES_MAX`] different ones.
+    rules: Vec<(UsualRules, usize)>,
+}
+
+/// Goods that the catalogue lacks are sold by the rules that most items of their group have.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct UsualRules {
+    pub(crate) tax: GoodsTax,
+    pub(crate) min_age: Option<u8>,
+    pub(crate) no_sale: Option<Hours>,
 }
 
 /// Goods that cannot be scanned come first, because only they need a tile.
@@ -49,6 +62,22 @@ struct TileRank {
 }
 
 impl TileGroup {
+    pub(crate) fn usual_rules(&self) -> Option<&UsualRules> {
+        self.rules.iter().rev().max_by_key(|(_, count)| count).map(|(rules, _)| rules)
+    }
+
+    pub(crate) fn size(&self) -> usize {
+        self.rules.iter().map(|(_, count)| count).sum()
+    }
+
+    fn count_rules(&mut self, rules: UsualRules) {
+        match self.rules.iter().position(|(known, _)| *known == rules) {
+            Some(index) => self.rules[index].1 += 1,
+            None if self.rules.len() < RULES_MAX => self.rules.push((rules, 1)),
+            None => {}
+        }
+    }
+
     pub fn codes(&self) -> impl Iterator<Item = &ItemCode> {
         self.tiles.values()
     }
@@ -67,6 +96,8 @@ impl TileIndex {
         let is_packaged = !item.unit.is_weight() && !item.barcodes.is_empty();
         let name = item.base_name.as_ref().unwrap_or(&item.name).to_lowercase();
         let group = self.groups.entry(item.group.unwrap_or_default()).or_default();
+        let tax = GoodsTax { class: item.tax_class, rate: item.vat };
+        group.count_rules(UsualRules { tax, min_age: item.min_age, no_sale: item.no_sale });
         // A product has one tile, which is loose if any of its variants is.
         let rank = |is_packaged| TileRank { is_packaged, name: name.clone(), code: code.clone() };
         if !group.tiles.contains_key(&rank(false)) {

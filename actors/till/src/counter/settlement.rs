@@ -36,6 +36,7 @@ fn notes_of(till_state: &TillState, kind: TenderKind, settlement: &Settlement, t
             operator: OperatorNumber(String::new()),
             subject: subject.to_owned(),
             reason: reason.to_owned(),
+            item: None,
             approver: None,
             amount: Some(amount),
             receipt: None,

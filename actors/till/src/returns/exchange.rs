@@ -172,6 +172,10 @@ impl Till {
             for payment in left.deduct(None, self.till_state.credit()) {
                 carried.extend(refund_to_accounts(&self.till_state, &found, payment).await?.into_iter().map(as_debit));
             }
+            carried.extend(self.till_state.receipt().and_then(OpenReceipt::carried_burn).map(|burn| {
+                let account = Some(Box::new(burn.taken.clone()));
+                as_debit(Tender { account, ..Tender::new(TenderKind::Points, burn.money()) })
+            }));
             cash = cash_of(&left.plan(AS_PAID, cash).map_err(refused)?);
         }
         self.till_state.shift()?.decide_drawer(cash).map_err(refused)?;

@@ -49,7 +49,7 @@ pub(crate) async fn find_sale(till_state: &TillState, text: String) -> Result<Ti
 pub(crate) fn numbered_piece(found: &FoundReceipt, serial: &str) -> Option<ReturnLine> {
     let mut lines = found.receipt.lines.iter().filter(|line| !line.voided);
     let line = lines.find(|line| line.fiscal.serial_number.as_deref() == Some(serial))?;
-    Some(ReturnLine { line: line.line, quantity: line.quantity })
+    Some(ReturnLine { line: line.line, quantity: line.quantity, reason: None })
 }
 
 /// Returns the number of the receipt that has sold this piece, unless it has come back. A till that is cut off knows only

@@ -1,6 +1,7 @@
 //! Receipts that wait in the till's status until they can be opened.
 
 use domain::money::Money;
+use domain::receipt::account::{Lot, MovementKind};
 use domain::receipt::fiscal::Buyer;
 use domain::receipt::{ReceiptEvent, ReceiptOpening};
 use domain::tender::TenderKind;
@@ -21,6 +22,20 @@ pub struct LinkedReceipt {
     pub(crate) way: Option<String>,
     /// Set when the first receipt closes: how much of that one was paid in exchanged goods.
     pub(crate) offset: Option<Money>,
+}
+
+impl LinkedReceipt {
+    /// Makes a return put back fewer points, because the new goods have taken these along.
+    pub(crate) fn keep_points(&mut self, carried: Money) {
+        for event in self.events.iter_mut().filter(|_| carried.is_positive()) {
+            let ReceiptEvent::AccountsSettled { movements } = event else { continue };
+            for put_back in movements.iter_mut().filter(|moved| moved.kind == MovementKind::PutBack) {
+                put_back.amount -= carried;
+                put_back.lots = Lot::last(&put_back.lots, Money::ZERO, put_back.amount);
+            }
+            movements.retain(|moved| moved.amount.is_positive());
+        }
+    }
 }
 
 /// A sale whose terminal answer was lost, or whose shift has expired. The module `unsettled` parks and recalls it.

@@ -306,6 +306,7 @@ impl TillState {
             operator,
             subject,
             reason,
+            item: None,
             approver: None,
             amount: None,
             receipt: self.receipt().map(|receipt| receipt.opening().uid),

@@ -374,6 +374,7 @@ fn loss_note(till_state: &TillState, subject: String, reason: String, amount: Op
         subject,
         reason,
         business_day: None,
+        item: None,
         approver: None,
         amount,
         receipt: None,

@@ -14,6 +14,9 @@ use till::catalogue::{Catalogue, TileGroup, TileIndex};
 
 /// A small catalogue is indexed within this time. With a large one the favourites come first, and the groups later.
 const INDEX_PATIENCE: Duration = Duration::from_millis(200);
+const BEST_SELLERS_MAX: usize = 24;
+/// With fewer, the largest group is the better first page.
+const BEST_SELLERS_MIN: usize = 4;
 const SHOWCASE_MAX: usize = 12;
 /// Beyond this, keying a number is quicker than finding a name.
 const STAFF_MAX: usize = 40;
@@ -23,6 +26,14 @@ pub(super) struct CatalogueTiles {
     pub(super) catalogue: Catalogue,
     pub(super) store: StoreId,
     pub(super) clock: Clock,
+    pub(super) database: db::database::Database,
+    pub(super) ranking: std::sync::Arc<tokio::sync::Mutex<Option<DayRanking>>>,
+}
+
+/// Tiles move only overnight, so that a cashier's hand can learn them.
+pub(super) struct DayRanking {
+    day: chrono::NaiveDate,
+    codes: Vec<ItemCode>,
 }
 
 impl TileSource for CatalogueTiles {
@@ -62,7 +73,11 @@ impl CatalogueTiles {
     async fn read_board(&self, request: TileRequest) -> Result<TileBoard, DbErr> {
         let index = self.catalogue.tile_index(INDEX_PATIENCE).await;
         let quick_keys = self.catalogue.section::<QuickKeys>(&self.store);
-        let favourites = Vec::from_iter(quick_keys.keys.iter().map(|key| key.item.clone()));
+        let mut favourites = Vec::from_iter(quick_keys.keys.iter().map(|key| key.item.clone()));
+        let has_best_sellers = favourites.is_empty() && !request.is_for_customer;
+        if has_best_sellers {
+            favourites = self.best_sellers().await?;
+        }
         let tabs = tabs(&index, &favourites, &request);
         let size = |tab: &&TileTab| Some(index.groups.get(tab.group.as_ref()?)?.codes().count());
         let largest = if request.is_for_customer { tabs.first() } else { tabs.iter().rev().max_by_key(size) };
@@ -96,11 +111,28 @@ impl CatalogueTiles {
             is_cut: shown.is_some_and(|shown| shown.is_cut) && !request.is_for_customer,
             showcase,
             pictures: index.pictures.clone(),
+            has_best_sellers,
             has_buy_back: index.has_buy_back,
             has_cyrillic: index.has_cyrillic,
             is_staff_cut: staff.is_none(),
             staff: staff.into_iter().flatten().map(|it| StaffTile { number: it.number, name: it.name }).collect(),
         })
+    }
+
+    async fn best_sellers(&self) -> Result<Vec<ItemCode>, DbErr> {
+        let now = self.clock.now();
+        let mut ranking = self.ranking.lock().await;
+        if let Some(known) = ranking.as_ref().filter(|known| known.day == self.clock.day_of(now)) {
+            return Ok(known.codes.clone());
+        }
+        let midnight = now - now.time().signed_duration_since(chrono::NaiveTime::MIN);
+        let mut codes =
+            till::best_sellers(&self.database.reader, midnight.timestamp_millis(), BEST_SELLERS_MAX).await?;
+        if codes.len() < BEST_SELLERS_MIN {
+            codes.clear();
+        }
+        *ranking = Some(DayRanking { day: self.clock.day_of(now), codes: codes.clone() });
+        Ok(codes)
     }
 
     /// Returns the items at their prices of now, without those that have been removed.

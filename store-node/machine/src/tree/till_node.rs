@@ -351,8 +351,13 @@ impl TillTree {
 
     fn join_touch_site(&self, site: &TouchSite) -> TouchHub {
         let store = self.address.store.clone();
-        let hub =
-            TouchHub::new(CatalogueTiles { catalogue: self.catalogue.clone(), store, clock: self.parts.clock.clone() });
+        let hub = TouchHub::new(CatalogueTiles {
+            catalogue: self.catalogue.clone(),
+            store,
+            clock: self.parts.clock.clone(),
+            database: self.database.clone(),
+            ranking: Default::default(),
+        });
         site.add_till(
             self.address.till,
             TouchTill { hub: hub.clone(), pairings: PairingBook::in_till_folder(&self.folder) },

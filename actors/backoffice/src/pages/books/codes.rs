@@ -83,7 +83,7 @@ impl RecordBook for BooksState {
         api_list: "/api/v1/account-codes",
         api_record: "/api/v1/account-codes/{id}",
         group: MenuGroup::Money,
-        position: 60,
+        position: 11,
         icon: "bank",
         title: "codes-title",
         note: "codes-note",

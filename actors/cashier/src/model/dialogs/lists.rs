@@ -84,7 +84,10 @@ pub(super) fn return_lines(dialog: &ReturnDialog, texts: &ScreenTexts) -> Dialog
         let counted = format!("{:>8} / {:<8}", texts.quantity(row.taken), texts.measure(row.left, line.unit));
         Some(DialogRow::Choice {
             key: line.line.to_string(),
-            left: line.name_with_serial(),
+            left: match row.reason {
+                Some(reason) => format!("{} ({})", line.name_with_serial(), texts.return_reason(reason)),
+                None => line.name_with_serial(),
+            },
             right: format!("{counted} {:>12}", texts.money(line.amount)),
             chosen: index == dialog.at,
         })

@@ -65,6 +65,11 @@ impl Screen {
             | TillCommand::RepeatLast
             | TillCommand::VoidLine { .. } => self.show_last_line(),
             TillCommand::Customer { .. } => self.overlay.finish_form(Notice::Plain("done-customer")),
+            TillCommand::SellUnknown(_) => {
+                self.overlay.finish_quick_add();
+                self.show_last_line();
+            }
+            TillCommand::ListGroups => {}
             TillCommand::FindCustomers { .. } => self.overlay.show_found_customers(reply),
             TillCommand::AddCustomer { .. } => self.overlay.show_added_customer(reply),
             TillCommand::RemoveCustomer => self.overlay.finish_form(Notice::Plain("done-no-customer")),

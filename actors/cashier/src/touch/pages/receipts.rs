@@ -52,12 +52,12 @@ struct ReceiptsSide {
     go: TouchButton,
 }
 
-fn title(texts: &ScreenTexts, receipt: &Receipt) -> String {
+pub(super) fn title(texts: &ScreenTexts, receipt: &Receipt) -> String {
     let key = if receipt.kind == ReceiptKind::Return { "receipts-refund" } else { "receipts-sale" };
     texts.tr_with(key, [("number", format!("{}-{}", receipt.till, receipt.sequence).into())])
 }
 
-fn tender_name(texts: &ScreenTexts, paid: &ReceiptTender) -> String {
+pub(super) fn tender_name(texts: &ScreenTexts, paid: &ReceiptTender) -> String {
     let card = paid.proof.as_ref().map_or("", |proof| proof.card.rsplit('*').next().unwrap_or_default());
     format!("{} {card}", capitalised(&paid_by(paid, texts))).trim_end().to_owned()
 }

@@ -61,7 +61,10 @@ impl TileGrid {
         let PageSource { board, texts, .. } = source;
         let tabs = board.tabs.iter().map(|tab| GroupTab {
             tap: tap_json(&ScreenTap::Group(tab.group.clone())),
-            label: group_label(texts, tab.group.as_deref()),
+            label: match &tab.group {
+                None if board.has_best_sellers => texts.tr("tap-best-sellers"),
+                group => group_label(texts, group.as_deref()),
+            },
             tint: tab.group.as_deref().map(|group| super::tint_of(Some(group))),
             is_current: tab.group == board.group,
         });
@@ -128,6 +131,7 @@ pub(super) fn work(source: &PageSource<'_>, busy: Option<String>) -> String {
             source.action("tap-cancel-sale", CashierAction::CancelReceipt).icon("close").class("btn tall danger"),
             source.action("tap-park", CashierAction::Park).icon("park").disabled_if(is_empty),
             source.action("form-price", CashierAction::CheckPrice).icon("scan"),
+            source.action("quick-button", CashierAction::Amount).icon("cash"),
             source.button("tap-coupon", &capitals).icon("ticket"),
             source.action("tap-discount", CashierAction::Discount).icon("percent").disabled_if(is_empty),
         ],

@@ -2,18 +2,15 @@
 
 use askama::Template;
 use domain::money::Money;
-use domain::quantity::Quantity;
 use tui::model::{Dialog, DialogRow, ViewModel};
 use tui::tap::ScreenTap;
 use tui::touch::PERCENT_STEPS;
 
 use super::button::tap_json;
 use super::keyboard::TouchKeyboard;
-use super::sale::{QuantityStepper, TileGrid};
+use super::sale::TileGrid;
 use super::{PageSource, TouchButton, TouchMessage, capitalised, icon, outcome, sheet_buttons};
-use crate::screen::{
-    CashierMenu, DialogFieldKind, FormDialog, FormKind, ReturnDialog, ScreenPage, ScreenStage, SearchDialog,
-};
+use crate::screen::{CashierMenu, DialogFieldKind, FormDialog, FormKind, ScreenPage, ScreenStage, SearchDialog};
 
 /// A question has no more rows than this; anything longer is a sheet.
 const QUESTION_ROWS_MAX: usize = 6;
@@ -60,11 +57,6 @@ pub(super) enum SheetRow {
         label: String,
         value: String,
         is_current: bool,
-    },
-    Counted {
-        name: String,
-        note: String,
-        stepper: Box<QuantityStepper>,
     },
     Buttons {
         label: String,
@@ -140,12 +132,14 @@ pub(super) fn of_cashier(source: &PageSource<'_>, model: &ViewModel) -> Option<T
         (ScreenStage::Terminal { lost: false }, _) => return Some(outcome::at_terminal(source)),
         (ScreenStage::Menu, ScreenPage::Menu { menu, .. }) => self::menu(source, dialog, *menu),
         (ScreenStage::Search, ScreenPage::Search(search)) => self::search(source, dialog, search),
+        (ScreenStage::QuickAdd, ScreenPage::QuickAdd(entered)) => {
+            return Some(super::quick_add::sheet(source, entered));
+        }
         (ScreenStage::Customers, ScreenPage::Customers(found)) => super::customers::search(source, dialog, found),
         (ScreenStage::Form, ScreenPage::Form(form)) if form.kind == FormKind::NewCustomer => {
             TouchSheet { has_two_columns: true, ..TouchSheet::of_dialog(dialog) }
         }
-        (ScreenStage::Back, ScreenPage::Back(chosen)) if chosen.refund.is_none() => take_back(source, dialog, chosen),
-        (ScreenStage::Back | ScreenStage::Ask, _) => {
+        (ScreenStage::Ask, _) => {
             // Buttons stand for the keys that these dialogs list.
             let rows = dialog.rows.iter().filter(|row| !matches!(row, DialogRow::Pair { .. })).cloned().collect();
             TouchSheet::of_dialog(&Dialog { rows, ..dialog.clone() })
@@ -199,36 +193,5 @@ fn search(source: &PageSource<'_>, dialog: &Dialog, search: &SearchDialog) -> To
     sheet.rows.retain(|row| matches!(row, SheetRow::Field { .. } | SheetRow::Text(_)));
     sheet.rows.push(SheetRow::Tiles(Box::new(TileGrid::of_items(source, &search.items, None))));
     sheet.keyboard = Some(TouchKeyboard::for_field(source, DialogFieldKind::Reason, "field-search"));
-    sheet
-}
-
-/// Pieces are counted up and down. What was weighed comes back whole, or in a part that is keyed.
-fn take_back(source: &PageSource<'_>, dialog: &Dialog, chosen: &ReturnDialog) -> TouchSheet {
-    let texts = &source.texts;
-    let sale = &chosen.found.receipt;
-    let subtitle = SheetRow::Text(texts.date_and_time(sale.at));
-    let mut sheet = TouchSheet { title: dialog.title.clone(), rows: vec![subtitle], ..TouchSheet::default() };
-    for (at, row) in chosen.lines.iter().enumerate() {
-        let Some(sold) = sale.lines.iter().find(|line| line.line == row.line) else { continue };
-        let step = if sold.unit.is_piece() { Quantity::ONE } else { row.left };
-        let steps = [(row.taken.is_positive(), row.taken - step), (row.taken < row.left, row.taken + step)];
-        let taps = steps.map(|(may, quantity)| may.then_some(ScreenTap::TakeBack { line: row.line, quantity }));
-        let left = [
-            ("left", texts.measure(row.left, sold.unit).into()),
-            ("sold", texts.measure(sold.quantity, sold.unit).into()),
-            ("paid", source.price(sold.amount).into()),
-        ];
-        sheet.rows.push(SheetRow::Counted {
-            name: sold.name_with_serial(),
-            note: texts.tr_with("tap-back-left", left),
-            stepper: Box::new(QuantityStepper::new(texts, &sold.name, texts.quantity(row.taken), taps)),
-        });
-        if at == chosen.at && (!sold.unit.is_piece() || !chosen.entry.is_empty()) {
-            let value = chosen.entry.as_str().to_owned();
-            let tap = tap_json(&ScreenTap::Field(0));
-            sheet.rows.push(SheetRow::Field { tap, label: texts.tr("field-quantity"), value, is_current: true });
-            sheet.keyboard = Some(TouchKeyboard::for_number(source));
-        }
-    }
     sheet
 }

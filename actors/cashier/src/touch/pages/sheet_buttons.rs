@@ -1,6 +1,5 @@
 //! The buttons under each sheet. Most send the key that answers the same dialog on the terminal.
 
-use domain::tender::TenderKind;
 use messages::v1::till::TillPrompt;
 use tui::tap::ScreenTap;
 
@@ -8,9 +7,7 @@ use super::button::key_tap;
 use super::{PageSource, TouchButton, capitalised};
 use crate::actions::CashierAction;
 use crate::model::figures::tender_key;
-use crate::screen::{
-    Confirmation, InfoDialog, ReturnDialog, ScreenPage, ScreenStage, corrected_tenders, may_park_payment,
-};
+use crate::screen::{Confirmation, InfoDialog, ScreenPage, ScreenStage, corrected_tenders, may_park_payment};
 
 pub(super) fn of_stage(source: &PageSource<'_>, stage: ScreenStage) -> Vec<TouchButton> {
     let PageSource { screen, view, .. } = source;
@@ -53,7 +50,6 @@ pub(super) fn of_stage(source: &PageSource<'_>, stage: ScreenStage) -> Vec<Touch
             vec![key("tap-close-uncounted", "z"), source.action("tap-more", CashierAction::Menu).dark()]
         }
         (ScreenStage::Ask, ScreenPage::Ask(question)) => of_question(source, question),
-        (ScreenStage::Back, ScreenPage::Back(dialog)) => of_return(source, dialog),
         (ScreenStage::Report, ScreenPage::Report { report: InfoDialog::Count { .. }, .. }) => {
             vec![key("tap-recount", "r"), close()]
         }
@@ -79,26 +75,4 @@ fn of_question(source: &PageSource<'_>, question: &Confirmation) -> Vec<TouchBut
         }
         _ => vec![no("tap-no"), key("tap-yes", "Enter")],
     }
-}
-
-fn of_return(source: &PageSource<'_>, dialog: &ReturnDialog) -> Vec<TouchButton> {
-    let key = |label, name| source.button(label, &key_tap(name));
-    let mut buttons = vec![source.button("tap-back", &ScreenTap::Back)];
-    match &dialog.refund {
-        None if !dialog.entry.is_empty() => buttons.push(source.button("tap-done", &ScreenTap::Next).dark()),
-        None => {
-            let has_none = dialog.lines.iter().all(|line| !line.taken.is_positive());
-            buttons.push(key("tap-all", "*"));
-            buttons.push(key("tap-exchange", "F8").disabled_if(has_none));
-            buttons.push(key("tap-refund", "+").dark().disabled_if(has_none));
-        }
-        Some(refund) => {
-            buttons.push(key("tap-store-credit", "F5"));
-            buttons.push(key("tap-in-cash", "+"));
-            if refund.iter().any(|part| !matches!(part.tender, TenderKind::Cash | TenderKind::Points)) {
-                buttons.push(key("tap-as-paid", "F2").dark());
-            }
-        }
-    }
-    buttons
 }

@@ -8,11 +8,21 @@ use crate::require;
 use crate::text::is_same_name;
 use crate::validation::{ValidationError, check_text};
 
-/// If `name` is `group` or lies below it, returns what follows the group's name: "/Cheese" of "Dairy/Cheese".
+/// If `name` is `group` or lies below it, returns what follows the group's name: "/Cheese" of "Dairy/Cheese". Case
+/// does not matter.
 pub fn path_below<'a>(name: &'a str, group: &str) -> Option<&'a str> {
-    let ends = name.match_indices(['/', '>']).map(|(at, _)| at).chain([name.len()]);
-    let mut parents = ends.map(|end| name[..end].trim_end());
-    parents.find(|parent| is_same_name(parent, group)).map(|parent| &name[parent.len()..])
+    let is_same_letter = |a: char, b: char| {
+        if a.is_ascii() { a.eq_ignore_ascii_case(&b) } else { a == b || a.to_lowercase().eq(b.to_lowercase()) }
+    };
+    let mut letters = name.chars();
+    let begins_so = group.chars().all(|wanted| letters.next().is_some_and(|letter| is_same_letter(letter, wanted)));
+    let rest = letters.as_str();
+    (begins_so && (rest.is_empty() || rest.trim_start().starts_with(['/', '>']))).then_some(rest)
+}
+
+/// Every rule that names a group holds for the items whose own group is within it.
+pub fn is_within(name: &str, group: &str) -> bool {
+    path_below(name, group).is_some()
 }
 
 /// Gives a group, with those below it, another name. If that group exists, the two become one.

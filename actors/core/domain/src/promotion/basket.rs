@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use chrono::{NaiveDate, NaiveDateTime, TimeDelta};
 use serde::{Deserialize, Serialize};
 
-use super::{PromotionShare, PromotionVerdict, STAFF, goods};
+use super::{PromotionShare, PromotionVerdict, STAFF};
 use crate::dish::DishFacts;
 use crate::ids::ItemCode;
 use crate::item::variant::ItemFacet;
@@ -117,9 +117,18 @@ pub struct LineFacts {
     /// goods whose deposit it is, as on a return.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_deposit: bool,
+    /// It was sold for an amount, and no item of the catalogue stands behind it.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_uncatalogued: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub return_reason: Option<crate::returns::ReturnReason>,
 }
 
 impl LineFacts {
+    pub fn moves_stock(&self) -> bool {
+        !self.is_uncatalogued && self.return_reason != Some(crate::returns::ReturnReason::Faulty)
+    }
+
     pub fn are_none(&self) -> bool {
         *self == LineFacts::default()
     }
@@ -159,7 +168,7 @@ impl BasketLine {
     }
 
     pub(super) fn is_in(&self, group: &str) -> bool {
-        self.group.iter().chain(&self.facts.tags).any(|own| goods::is_within(own, group))
+        self.group.iter().chain(&self.facts.tags).any(|own| crate::item::group::is_within(own, group))
     }
 
     /// How many pieces it has and what each costs; `None` for what is weighed, or has no price in whole pennies.

@@ -73,11 +73,6 @@ impl PromotionGoods {
         }
     }
 
-    /// Whether an item's group is `group` or lies below it.
-    pub fn is_below(own: &str, group: &str) -> bool {
-        own.strip_prefix(group).is_some_and(|rest| rest.is_empty() || rest.trim_start().starts_with(['/', '>']))
-    }
-
     pub(super) fn check(&self) -> Result<(), ValidationError> {
         for (field, names, count_max, chars_max) in [
             ("items", &self.items, ITEMS_MAX, CODE_CHARS_MAX),
@@ -94,16 +89,6 @@ impl PromotionGoods {
         }
         Ok(())
     }
-}
-
-/// As [`PromotionGoods::is_below`], in any case: "except tobacco" must leave out "Tobacco".
-pub(super) fn is_within(own: &str, group: &str) -> bool {
-    let is_same_letter = |a: char, b: char| {
-        if a.is_ascii() { a.eq_ignore_ascii_case(&b) } else { a == b || a.to_lowercase().eq(b.to_lowercase()) }
-    };
-    let mut rest = own.chars();
-    let begins_so = group.chars().all(|wanted| rest.next().is_some_and(|letter| is_same_letter(letter, wanted)));
-    begins_so && PromotionGoods::is_below(rest.as_str(), "")
 }
 
 /// For what people type: case does not matter.

@@ -195,6 +195,12 @@ pub struct BurnPart {
 }
 
 impl Redemption {
+    /// Tells whether goods that come back in an exchange bring these points along. They never reach the account, so
+    /// nothing is held there.
+    pub fn is_carried(&self) -> bool {
+        self.taken.kind == MovementKind::PutBack
+    }
+
     pub fn money(&self) -> Money {
         self.parts.iter().map(|part| part.amount).sum()
     }
@@ -224,13 +230,22 @@ impl OpenReceipt {
         self.burn.as_deref()
     }
 
+    /// Returns the redemption if it [is carried](Redemption::is_carried).
+    pub fn carried_burn(&self) -> Option<&Redemption> {
+        self.burn().filter(|burn| burn.is_carried())
+    }
+
+    fn account_burn(&self) -> Option<&Redemption> {
+        self.burn().filter(|burn| !burn.is_carried())
+    }
+
     pub fn known_customer(&self) -> Option<&KnownCustomer> {
         self.known.as_deref()
     }
 
     /// Operations that hold, or may hold, something in an account for this receipt.
     pub fn account_holds(&self) -> Vec<uuid::Uuid> {
-        let burned = self.burn.iter().map(|burn| burn.taken.operation);
+        let burned = self.account_burn().into_iter().map(|burn| burn.taken.operation);
         let paid = self.account_tenders().map(|(_, taken)| taken.operation);
         let unloaded = self.unloaded.iter().map(|taken| taken.operation);
         burned.chain(paid).chain(unloaded).chain(self.account_asked.iter().map(|request| request.operation)).collect()
@@ -260,7 +275,7 @@ impl OpenReceipt {
     /// tenders, loads of gift cards, and what a return gives and takes back.
     pub fn movements(&self) -> Vec<AccountMovement> {
         let mut movements = Vec::new();
-        if let Some(burn) = &self.burn {
+        if let Some(burn) = self.account_burn() {
             // A line that was taken out of the paid receipt gives its points back.
             let live_parts = burn.parts.iter().filter(|part| !self.lines[super::index(part.line)].voided);
             let amount = burn.points_of(live_parts.map(|part| part.amount).sum());
@@ -312,7 +327,9 @@ impl OpenReceipt {
     }
 
     pub(super) fn decide_burn(&self, burn: &Redemption) -> Result<Vec<ReceiptEvent>, SaleError> {
-        self.check_matches_request(&burn.taken)?;
+        if !burn.is_carried() {
+            self.check_matches_request(&burn.taken)?;
+        }
         self.may_burn()?;
         let mut lines = Vec::with_capacity(burn.parts.len());
         for part in &burn.parts {
@@ -326,10 +343,8 @@ impl OpenReceipt {
         if !burn.money().is_positive() {
             return Err(SaleError::AmountNotPositive);
         }
-        Ok(vec![
-            ReceiptEvent::Claimed { claim: claim(&burn.taken) },
-            ReceiptEvent::PointsBurned { burn: Box::new(burn.clone()), lines },
-        ])
+        let claimed = (!burn.is_carried()).then(|| ReceiptEvent::Claimed { claim: claim(&burn.taken) });
+        Ok(claimed.into_iter().chain([ReceiptEvent::PointsBurned { burn: Box::new(burn.clone()), lines }]).collect())
     }
 
     /// Give back what was last taken from an account: a tender or, if there is none, the points.
@@ -353,7 +368,8 @@ impl OpenReceipt {
         let burn = self.burn.as_deref()?;
         let lines = burn.parts.iter().map(|part| reduced(&self.lines[super::index(part.line)], -part.amount)).collect();
         let released = ReceiptEvent::Released { kind: ClaimKind::Points, key: burn.taken.operation.to_string() };
-        Some(vec![released, ReceiptEvent::BurnUndone { lines }])
+        let released = (!burn.is_carried()).then_some(released);
+        Some(released.into_iter().chain([ReceiptEvent::BurnUndone { lines }]).collect())
     }
 }
 

@@ -37,10 +37,13 @@ pub const FORMER_OPERATORS: &str = "former_operators";
 /// The key is the code of an item that was taken off sale, and the body is an [`ArchivedItem`]. A row counts only while
 /// [`ITEMS`] lacks the code. Only servers have it.
 pub const ARCHIVED_ITEMS: &str = "archived_items";
-/// The keys sort in the order of time, and each body is a [`domain::item::group::GroupRename`]. Only servers have it.
-pub const GROUP_RENAMES: &str = "group_renames";
+/// The keys sort in the order of time, and each body is a [`domain::item::merge::GoodsChange`]. Only servers have it.
+pub const GOODS_CHANGES: &str = "goods_changes";
+/// The key is the code of an archived item, and the body is the code that it went into. A row counts only while
+/// [`ITEMS`] lacks the key. Only servers have it.
+pub const MERGED_ITEMS: &str = "merged_items";
 /// The head office gives these to store servers: [`DATASETS`], and those that go no further.
-pub const SERVER_DATASETS: [&str; 15] = [
+pub const SERVER_DATASETS: [&str; 16] = [
     BUSINESS,
     OPERATORS,
     TILL_SETTINGS,
@@ -51,7 +54,8 @@ pub const SERVER_DATASETS: [&str; 15] = [
     MENUS,
     DAY_CORRECTIONS,
     FORMER_OPERATORS,
-    GROUP_RENAMES,
+    GOODS_CHANGES,
+    MERGED_ITEMS,
     ARCHIVED_ITEMS,
     CUSTOMERS,
     CUSTOMER_NUMBERS,

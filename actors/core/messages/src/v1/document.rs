@@ -162,6 +162,8 @@ pub enum AuditKind {
     SettledLate,
     /// A refund that a terminal had approved has failed since. Subject: its reference; reason: that of the payment.
     RefundFailed,
+    /// Goods were sold whose barcode the catalogue lacks. Subject: the barcode; reason: their name or group.
+    UnknownBarcode,
 }
 
 /// Something that a loss-prevention report lists.
@@ -186,6 +188,9 @@ pub struct AuditNoted {
     /// It is set if that is not the day on which the shift began.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub business_day: Option<NaiveDate>,
+    /// A cashier has added this item for an unknown barcode.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub item: Option<Box<domain::item::Item>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

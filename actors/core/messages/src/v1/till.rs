@@ -5,6 +5,7 @@ mod prompt;
 mod self_service;
 mod shift_end;
 mod tickets;
+mod unknown_goods;
 
 use std::time::Duration;
 
@@ -31,6 +32,7 @@ pub use self::prompt::{PromptAnswer, TillPrompt};
 pub use self::self_service::{AttendantTask, SelfServiceCommand};
 pub use self::shift_end::{CountedCash, OpenCheck};
 pub use self::tickets::TicketOrder;
+pub use self::unknown_goods::{GoodsTax, GroupChoices, GroupShown, NamedTax, UnknownGoods};
 use super::catalogue::Unit;
 use super::document::{CashKind, ShiftTotals};
 use super::orders::CustomerOrderCommand;
@@ -54,6 +56,10 @@ pub enum TillCommand {
         operator: OperatorNumber,
         pin: String,
     },
+    /// Lists the groups and the taxes for [`TillCommand::SellUnknown`].
+    ListGroups,
+    /// Sells goods that the catalogue lacks, and tells the head office of their barcode.
+    SellUnknown(Box<UnknownGoods>),
     /// Lists the customers whose name, company, phone, mail or card begins like `text`, or whose phone ends so.
     FindCustomers {
         text: String,
@@ -384,6 +390,8 @@ pub struct WholeLine {
 pub struct ReturnLine {
     pub line: u32,
     pub quantity: Quantity,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason: Option<domain::returns::ReturnReason>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -431,6 +439,8 @@ pub struct TillReply {
     pub receipts: Option<Vec<Receipt>>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub customers: Option<Vec<CustomerRecord>>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub groups: Option<GroupChoices>,
     /// This is the customer's order that was placed, found or cancelled.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub order: Option<Box<CustomerOrderView>>,

@@ -21,8 +21,6 @@ const CURSORS: &str = "announced_versions";
 const ROWS_PER_EVENT: u64 = 1_000;
 /// Changes that follow each other this quickly come as one event.
 const GATHER_FOR: Duration = Duration::from_millis(500);
-/// A process that has missed the bell catches up after this long.
-const POLL_INTERVAL: Duration = Duration::from_secs(60);
 
 /// Holds the keys of at most 1,000 rows.
 #[derive(Serialize)]
@@ -78,11 +76,8 @@ macro_rules! rows_event {
 pub fn follow_dataset<E: RowsEvent>(context: &NodeContext, path: &str) -> ChildSpec<PeriodicTask> {
     let database = context.database.clone();
     let events = context.events.clone();
-    let changed = context.datasets_changed.clone();
-    PeriodicTask::spec(path, GATHER_FOR, GATHER_FOR, async move || {
-        let mut listener = changed.listen();
+    crate::follower::follower(path, &context.datasets_changed, GATHER_FOR, async move || {
         while publish_next::<E>(&database, &events).await? {}
-        tokio::time::timeout(POLL_INTERVAL, listener.notified()).await.ok();
         Ok::<_, DbErr>(())
     })
 }

@@ -43,6 +43,7 @@ word-training-began = Training started
 word-training-ended = Training ended
 word-conflict-settled = Conflict settled
 word-old-label = Old label
+word-unknown-barcode = Unknown barcode
 word-receipt-missing = Receipt missing
 word-tender-corrected = Payment corrected
 word-vat-rate-missing = VAT rate missing on the fiscal device

@@ -43,6 +43,7 @@ word-training-began = Включён режим обучения
 word-training-ended = Закончена учёба
 word-conflict-settled = Старший решил, что сделало устройство
 word-old-label = Старый ценник на товаре
+word-unknown-barcode = Неизвестный штрихкод
 word-receipt-missing = Чек утерян
 word-tender-corrected = Исправлена оплата
 word-vat-rate-missing = В ККТ нет ставки НДС

@@ -43,6 +43,7 @@ word-training-began = Почато навчання
 word-training-ended = Закінчено навчання
 word-conflict-settled = Старший вирішив, що зробив пристрій
 word-old-label = Старий цінник на товарі
+word-unknown-barcode = Невідомий штрихкод
 word-receipt-missing = Чек втрачено
 word-tender-corrected = Виправлено оплату
 word-vat-rate-missing = У РРО немає ставки ПДВ

@@ -11,7 +11,7 @@ use domain::promotion::PromotionGoods;
 use domain::search::SearchText;
 use futures_util::future::LocalBoxFuture;
 
-use crate::components::{KeyFigure, PageLink, Panel, PanelRow, StatusTone};
+use crate::components::{KeyFigure, PageLink, Panel, StatusTone};
 use crate::http_error::HttpError;
 use crate::report::ReportArguments;
 use crate::rights::StoreScope;
@@ -55,7 +55,14 @@ pub enum PageTopic {
     },
 }
 
-/// These items are about to be archived, or these groups to be renamed or merged.
+/// It is something that refers to goods, or holds some of them.
+pub struct GoodsUse {
+    /// It says what it is, such as "Promotions".
+    pub kind: String,
+    pub link: PageLink,
+}
+
+/// These items are about to be archived or merged, or these groups to be renamed or merged.
 #[derive(Clone, Default)]
 pub struct ChangingGoods {
     pub items: BTreeMap<String, Item>,
@@ -145,6 +152,7 @@ pub struct Contribution {
     pub panels: Vec<Panel>,
     pub inbox: Vec<InboxEntry>,
     pub steps: Vec<ChecklistStep>,
+    pub uses: Vec<GoodsUse>,
     /// A feature failed or was too slow. The page must say so, because "nothing" would be untrue.
     pub is_incomplete: bool,
 }
@@ -154,11 +162,10 @@ impl Contribution {
         Contribution { panels, ..Contribution::default() }
     }
 
-    /// Answers [`PageTopic::Uses`] with links. `title` names their kind.
-    pub fn of_uses(title: String, uses: Vec<PageLink>) -> Contribution {
-        let row = |link: PageLink| PanelRow { title: link.label, href: link.href, ..PanelRow::default() };
-        let rows = Vec::from_iter(uses.into_iter().take(USES_MAX).map(row));
-        Contribution::of_panels(Vec::from_iter((!rows.is_empty()).then(|| Panel { title, rows, ..Panel::default() })))
+    /// Answers [`PageTopic::Uses`] with links of one kind.
+    pub fn of_uses(kind: String, uses: Vec<PageLink>) -> Contribution {
+        let uses = uses.into_iter().take(USES_MAX).map(|link| GoodsUse { kind: kind.clone(), link });
+        Contribution { uses: uses.collect(), ..Contribution::default() }
     }
 
     pub fn of_item_tab(tab: ItemTab) -> Contribution {

@@ -16,6 +16,8 @@ pub(super) enum BulkChange {
     ScalePrice(Decimal),
     SetPrice(Price),
     SetGroup(Option<String>),
+    /// An item that has a barcode stays as it is.
+    MakeBarcode,
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -63,6 +65,10 @@ impl BulkChange {
         let mut item = item.clone();
         match self {
             BulkChange::SetGroup(group) => item.group.clone_from(group),
+            BulkChange::MakeBarcode => {
+                let made = crate::product_matrix::own_barcode(&item.code.0).filter(|_| item.barcodes.is_empty());
+                item.barcodes.extend(made);
+            }
             _ if item.gift_card || item.open_price.is_some() => {}
             BulkChange::SetPrice(price) => item.price = *price,
             BulkChange::ScalePrice(percent) => {

@@ -11,6 +11,7 @@ use crate::printing::content::ItemLabelKind;
 use crate::printing::layout::LabelMedia;
 use crate::printing::list::{ITEMS_MAX, LabelList};
 use crate::printing::printers::{LabelPrinter, LabelPrinters};
+use crate::printing::sheets::{OfficeSheet, SHEETS};
 
 /// The address of the page and its form have the same fields.
 #[derive(Deserialize)]
@@ -26,6 +27,9 @@ pub struct PrintFields {
     pub(super) version: Option<u64>,
     #[serde(deserialize_with = "parsed")]
     pub(super) key: Option<Uuid>,
+    /// So many labels of an office sheet have been used.
+    #[serde(deserialize_with = "parsed")]
+    pub(super) used: Option<usize>,
     /// Each item has its number of copies at the same place in `copies`.
     #[serde(rename = "item")]
     pub(super) items: Repeated,
@@ -52,6 +56,7 @@ pub(super) struct PrintForm {
     pub(super) printer_id: String,
     pub(super) list: LabelList,
     pub(super) search: String,
+    pub(super) used: usize,
     /// The list was begun at this version of the catalogue. A label that changes later is not marked as replaced.
     pub(super) version: u64,
     /// See [`LabelJobRequest::key`](crate::printing::jobs::LabelJobRequest::key).
@@ -74,12 +79,16 @@ impl PrintForm {
         let printers = page.label_printers.in_use().await.map_err(HttpError::internal)?;
         let named_printer = sent.printers.iter().find(|id| !id.is_empty()).cloned();
         let kind = ItemLabelKind::ALL.into_iter().find(|kind| kind.word() == sent.kind);
+        // A download that names no printer is in ZPL.
+        let usual_sheet = sheets(page).next().filter(|_| sent.action == PrintAction::AddFound);
+        let usual = printers.keys().next().cloned().or(usual_sheet.map(|sheet| sheet.id.to_owned()));
         let mut form = PrintForm {
             kind: kind.unwrap_or(ItemLabelKind::Barcode),
-            printer_id: named_printer.or_else(|| printers.keys().next().cloned()).unwrap_or_default(),
+            printer_id: named_printer.or(usual).unwrap_or_default(),
             printers,
             list: LabelList::default(),
             search: sent.find.clone(),
+            used: sent.used.unwrap_or_default(),
             version: sent.version.unwrap_or_else(|| page.scales.goods.borrow().version),
             key: sent.key.unwrap_or_else(Uuid::now_v7),
             mistakes: Vec::new(),
@@ -110,12 +119,24 @@ impl PrintForm {
 
     /// The page falls back to the first printer if the form's own is gone.
     pub(super) fn shown_printer(&self) -> Option<&LabelPrinter> {
-        self.printers.get(&self.printer_id).or_else(|| self.printers.values().next())
+        self.printers.get(&self.printer_id).or_else(|| self.printers.values().next()).filter(|_| self.sheet().is_none())
+    }
+
+    pub(super) fn sheet(&self) -> Option<&'static OfficeSheet> {
+        SHEETS.iter().find(|sheet| sheet.id == self.printer_id)
     }
 
     pub(super) fn media(&self) -> LabelMedia {
-        self.shown_printer().map_or(LabelMedia::USUAL, LabelPrinter::media)
+        let of_printer = self.shown_printer().map(LabelPrinter::media);
+        of_printer.or(self.sheet().map(OfficeSheet::media)).unwrap_or(LabelMedia::USUAL)
     }
+}
+
+/// Lists the sheets that fit the country's printers.
+pub(super) fn sheets(page: &LabelsPage) -> impl Iterator<Item = &'static OfficeSheet> + use<> {
+    let directory = page.site.directory();
+    let paper = pdf::PaperSize::of_country(directory.business.as_ref().map(|business| business.country.as_str()));
+    SHEETS.iter().filter(move |sheet| sheet.grid.paper == paper)
 }
 
 fn list_is_full(page: &LabelsPage) -> HttpError {

@@ -38,7 +38,7 @@ impl Record for LabelPrinter {
         api_list: "/api/v1/label-printers",
         api_record: "/api/v1/label-printers/{id}",
         group: MenuGroup::Items,
-        position: 56,
+        position: 42,
         icon: "printer",
         title: TITLE,
         note: "printers-note",

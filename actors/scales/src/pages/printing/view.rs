@@ -85,13 +85,24 @@ fn kind_options(l10n: &Localizer, form: &PrintForm) -> Vec<SelectOption> {
     ItemLabelKind::ALL.map(option).into()
 }
 
-fn printer_options(l10n: &Localizer, form: &PrintForm) -> Vec<SelectOption> {
+fn printer_options(page: &LabelsPage, form: &PrintForm) -> Vec<SelectOption> {
+    let l10n = &page.l10n;
     let options = form.printers.iter().map(|(id, printer)| SelectOption {
         value: id.clone(),
         label: dotted(&[&printer.name, &printers::size_text(l10n, printer.media())]),
         is_selected: *id == form.printer_id,
     });
-    options.collect()
+    let sheets = super::form::sheets(page).map(|sheet| SelectOption {
+        value: sheet.id.to_owned(),
+        label: l10n.tr_with("print-sheet", [("count", sheet.grid.labels().into()), ("product", sheet.product.into())]),
+        is_selected: sheet.id == form.printer_id,
+    });
+    let file = form.printers.is_empty().then(|| SelectOption {
+        value: "zpl".to_owned(),
+        label: dotted(&["ZPL", &printers::size_text(l10n, crate::printing::layout::LabelMedia::USUAL)]),
+        is_selected: form.sheet().is_none(),
+    });
+    options.chain(sheets).chain(file).collect()
 }
 
 pub(super) async fn render(page: &LabelsPage, form: &PrintForm, flash: Flash) -> HttpResult {
@@ -106,7 +117,7 @@ pub(super) async fn render(page: &LabelsPage, form: &PrintForm, flash: Flash) ->
         form,
         key: Uuid::now_v7(),
         kinds: kind_options(l10n, form),
-        printers: printer_options(l10n, form),
+        printers: printer_options(page, form),
         rows: form.list.lines().iter().map(row_of).collect(),
         preview_height: PREVIEW_WIDTH * media.height_mm / media.width_mm,
         can_print: form.shown_printer().is_some_and(|printer| printer.address.is_some()),
@@ -115,7 +126,9 @@ pub(super) async fn render(page: &LabelsPage, form: &PrintForm, flash: Flash) ->
 
     let mut list = Section::new(page.tr(TITLE));
     list.html = template.render().map_err(HttpError::internal)?;
-    if form.printers.is_empty() {
+    if form.sheet().is_some() {
+        list.note = l10n.tr("print-sheet-note");
+    } else if form.printers.is_empty() {
         list.note = l10n.tr_with("print-no-printer", [("size", printers::size_text(l10n, media).into())]);
     }
     list.links.push(if form.list.lines().is_empty() {

@@ -16,12 +16,17 @@ use web::report::percent;
 use web::table::Cell;
 
 use super::PanelPage;
+use crate::documents::queries;
 use crate::pages::list::unit_cost;
-use crate::pages::{ITEM, MARGINS};
+use crate::pages::{DOCUMENT, ITEM, MARGINS};
 use crate::reports::CostMethod;
 use crate::rows::KEYS_MAX;
 use crate::rules::supply::MarginRule;
 use crate::{balances, setup};
+use domain::stock::document::StockDocument;
+use domain::word::word_of;
+use web::components::dotted;
+use web::contributions::GoodsUse;
 
 pub(super) async fn contribute(page: &PanelPage, topic: &ItemTopic) -> Result<Contribution, DbErr> {
     let code = topic.item.code.0.as_str();
@@ -51,11 +56,16 @@ pub(super) async fn contribute(page: &PanelPage, topic: &ItemTopic) -> Result<Co
         value: quantity(balance.quantity),
         ..PanelRow::default()
     });
+    let adjust = page.may(crate::rights::HandleGoods).then(|| PanelRow {
+        title: page.tr("adjust-apply"),
+        href: with_query(crate::pages::ADJUST, [("item", code)]),
+        ..PanelRow::default()
+    });
     let panel = Panel {
         position: 20,
         title: page.tr("stock-by-store"),
         link: Some(PageLink::new(page.tr("see-all"), with_query(ITEM, [("item", code)]))),
-        rows: rows.collect(),
+        rows: rows.chain(adjust).collect(),
         ..Panel::default()
     };
     Ok(Contribution { figures, ..Contribution::of_panels(vec![panel]) })
@@ -70,6 +80,14 @@ pub(super) async fn uses(page: &PanelPage, goods: &ChangingGoods) -> Result<Cont
     let links = rules.iter().map(|rule| PageLink::new(label(rule), MARGINS)).collect();
     let mut uses = Contribution::of_uses(page.tr("tab-margins"), links);
 
+    let names_some = |document: &StockDocument| document.lines.iter().any(|line| goods.items.contains_key(&line.item));
+    for document in queries::unfinished(db).await?.into_iter().filter(names_some) {
+        let link = PageLink::new(crate::reports::number(&document), format!("{DOCUMENT}?id={}", document.id));
+        let link = if document.number == 0 { PageLink { label: page.l10n.word("draft"), ..link } } else { link };
+        let used = GoodsUse { kind: page.l10n.word(word_of(&document.kind)), link };
+        uses.uses.extend(page.principal.stores.has(&document.store).then_some(used));
+    }
+
     let mut left = Vec::new();
     for codes in Vec::from_iter(goods.items.keys().map(String::as_str)).chunks(KEYS_MAX) {
         left.extend(balances::of_items(db, codes.to_vec(), None).await?.into_iter().filter(|it| it.quantity != 0));
@@ -83,7 +101,8 @@ pub(super) async fn uses(page: &PanelPage, goods: &ChangingGoods) -> Result<Cont
     };
     let value = page.amount(Money::from_minor(left.iter().map(|balance| balance.value).sum()));
     let note = page.l10n.tr_with("left-worth", [("value", value.into())]);
-    uses.figures.push(KeyFigure::new(page.tr("tab-stock"), amount).note(note));
+    let link = PageLink::new(dotted(&[&amount, &note]), with_query(ITEM, [("item", left[0].item.as_str())]));
+    uses.uses.insert(0, GoodsUse { kind: page.tr("tab-stock"), link });
     Ok(uses)
 }
 

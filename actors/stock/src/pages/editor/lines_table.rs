@@ -1,9 +1,14 @@
 //! The table in a draft's form. Each row has the inputs of a line, and what is known about it as it was last saved.
 
+use std::collections::BTreeMap;
+
 use askama::Template;
+use domain::item::Item;
+use domain::money::Price;
 use domain::quantity::Quantity;
 use domain::stock::document::{DocumentLine, StockDocumentKind};
 use domain::vat::VatRate;
+use web::components::dotted;
 use web::forms::{as_sentence, explain};
 use web::texts::{Language, Localizer};
 
@@ -14,8 +19,8 @@ use crate::pages::line_views::{ComparedDocument, LinePage, LineView};
 use crate::rules::document::takes_goods_out;
 use crate::{StockError, rows};
 
-/// The script adds more, and so does saving.
-const EMPTY_ROWS: usize = 8;
+/// Few documents need these columns, so one stays out of sight until a line uses it.
+const RARE_COLUMNS: [&str; 4] = ["expected", "damaged", "vat_rate", "expires"];
 /// The columns in the order in which they stand.
 const COLUMNS: [&str; 13] = [
     "item",
@@ -37,6 +42,7 @@ struct EditorColumn {
     name: &'static str,
     title: String,
     is_input: bool,
+    is_rare: bool,
 }
 
 #[derive(Default)]
@@ -51,6 +57,8 @@ struct EditorCell {
 struct EditorRow {
     /// See [`LineRow::index`].
     index: String,
+    /// A line whose item is not known has none, and shows an input in its place.
+    name: String,
     cells: Vec<EditorCell>,
 }
 
@@ -63,11 +71,6 @@ struct LinesTemplate<'a> {
 }
 
 impl LinesTemplate<'_> {
-    /// A browser with script hides the blank rows after the first.
-    fn is_spare(&self, number: &usize) -> bool {
-        number + EMPTY_ROWS > self.rows.len() + 1
-    }
-
     fn input_label(&self, column: &EditorColumn, number: &usize) -> String {
         self.l10n.tr_with("row", [("label", column.title.as_str().into()), ("row", (*number).into())])
     }
@@ -113,7 +116,7 @@ impl LineRow {
     }
 }
 
-fn columns(context: &StockContext, draft: &ComparedDocument) -> Vec<EditorColumn> {
+fn columns(context: &StockContext, draft: &ComparedDocument, rows: &[&LineRow]) -> Vec<EditorColumn> {
     let kind = draft.document.kind;
     let is_count = kind == StockDocumentKind::Count;
     let is_shown = |name: &&str| match *name {
@@ -133,7 +136,10 @@ fn columns(context: &StockContext, draft: &ComparedDocument) -> Vec<EditorColumn
             other => other,
         };
         let is_input = LineRow::default().text(name).is_some() && has_column(kind, name);
-        EditorColumn { name, title: label(&context.l10n, title), is_input }
+        let is_used = name != "vat_rate" && rows.iter().any(|row| row.text(name).is_some_and(|text| !text.is_empty()));
+        let is_refused = context.errors().iter().any(|invalid| invalid.field.ends_with(name));
+        let is_rare = RARE_COLUMNS.contains(&name) && !is_used && !is_refused;
+        EditorColumn { name, title: label(&context.l10n, title), is_input, is_rare }
     };
     COLUMNS.into_iter().filter(is_shown).map(column).collect()
 }
@@ -145,7 +151,6 @@ fn known_cell(context: &StockContext, store: &str, name: &str, view: &LineView, 
     let mut cell = EditorCell::default();
     match column {
         "item" => {
-            cell.notes.push(name.to_owned());
             if !description.is_empty() && description != name {
                 cell.notes.push(context.l10n.tr_with("name-in-file", [("name", description.as_str().into())]));
             }
@@ -175,18 +180,29 @@ fn known_cell(context: &StockContext, store: &str, name: &str, view: &LineView, 
     cell
 }
 
+/// A cost above the selling price is most often that of a case.
+fn add_selling_price(context: &StockContext, item: &Item, cost: Option<Price>, column: &str, cell: &mut EditorCell) {
+    let is_sold = !item.price.is_zero() && item.open_price.is_none();
+    if column == "item" {
+        let sells_at =
+            is_sold.then(|| context.l10n.tr_with("sells-at", [("price", context.page.amount(item.price).into())]));
+        cell.notes.insert(0, dotted(&[&item.code.0, &sells_at.unwrap_or_default()]));
+    } else if column == "price" && is_sold && cost.is_some_and(|cost| cost > item.price) {
+        cell.warning.get_or_insert_with(|| context.tr("above-selling-price"));
+    }
+}
+
 /// `typed` are the rows of a refused form, which stand in place of the saved lines.
 pub(super) fn render(
     context: &StockContext,
     draft: &ComparedDocument,
     page: &LinePage,
+    items: &BTreeMap<String, Item>,
     typed: Option<Vec<&LineRow>>,
 ) -> Result<String, StockError> {
-    let columns = columns(context, draft);
     let saved = Vec::from_iter(page.views.iter().map(|view| LineRow::of(view, &context.l10n)));
-    let empty = LineRow::default();
-    let mut filled = typed.unwrap_or_else(|| saved.iter().collect());
-    filled.extend([&empty; EMPTY_ROWS]);
+    let filled = typed.unwrap_or_else(|| saved.iter().collect());
+    let columns = columns(context, draft, &filled);
 
     let errors = context.errors();
     let mut drawn = Vec::with_capacity(filled.len());
@@ -198,6 +214,9 @@ pub(super) fn render(
                 known_cell(context, &draft.document.store, page.names.get(&view.line.item), view, column.name)
             };
             let mut cell = view.map(known).unwrap_or_default();
+            if let Some(item) = items.get(&row.item).filter(|_| view.is_some()) {
+                add_selling_price(context, item, view.and_then(|view| view.line.price), column.name, &mut cell);
+            }
             if let Some(text) = row.text(column.name).filter(|_| column.is_input) {
                 cell.text.clone_from(text);
             }
@@ -205,7 +224,8 @@ pub(super) fn render(
             cell.error = own.map(|invalid| as_sentence(&explain(&context.l10n, invalid)));
             cell
         };
-        drawn.push(EditorRow { index: row.index.clone(), cells: columns.iter().map(cell).collect() });
+        let name = view.map(|view| page.names.get(&view.line.item).to_owned()).unwrap_or_default();
+        drawn.push(EditorRow { index: row.index.clone(), name, cells: columns.iter().map(cell).collect() });
     }
     Ok(LinesTemplate { l10n: &context.l10n, columns: &columns, rows: drawn }.render().map_err(rows::unreadable)?)
 }

@@ -45,7 +45,7 @@ const VENUE: &str = "/online-sales/venues/{store}";
 const SETTINGS: &str = "/online-sales/settings";
 
 const MENU: [MenuItem; 1] =
-    [MenuItem { href: PATH, label: "office-title", right: ViewOnlineSales, group: MenuGroup::Tickets, position: 45 }];
+    [MenuItem { href: PATH, label: "office-title", right: ViewOnlineSales, group: MenuGroup::Tickets, position: 50 }];
 const TABS: [(&str, &str); 5] = [
     (PATH, "office-orders"),
     ("/online-sales/waiting", "office-waiting"),

@@ -56,6 +56,19 @@ impl TillAccounts {
             return Err(refused(SaleError::BurnTooMuch { max: points_max }));
         }
 
+        if let Some(carried) = self.carried_points(till_state, programme.asset)
+            && points.is_none_or(|points| points <= carried.amount)
+        {
+            let amount = amount.min(carried.amount);
+            let money = rule.money_for(amount).min(max);
+            // The tender of the returned goods tells a later return about these points, so something must be due.
+            let parts = loyalty::spread_burn(rule, &goods, money).ok().filter(|_| money < receipt.total());
+            let parts = burn_parts(till_state, parts.ok_or_else(|| refused(SaleError::NothingToBurn))?);
+            let taken = AccountMovement { amount, lots: Lot::first(&carried.lots, amount), ..carried };
+            till_state.record(&ReceiptInput::Burn(Box::new(Redemption { taken, parts }))).await?;
+            return Ok(till_state.due_reply());
+        }
+
         let request =
             AccountAsked { up_to: points.is_none(), ..new_request(Wallet::Points, programme.asset, number, amount) };
         let approved = self.authorise(till_state, request, pin).await?;
@@ -72,12 +85,25 @@ impl TillAccounts {
             }
         };
 
-        let lines = till_state.receipt().into_iter().flat_map(OpenReceipt::live_lines).map(|line| line.number);
-        let parts = lines.zip(parts).filter(|(_, amount)| amount.is_positive());
-        let parts = parts.map(|(line, amount)| BurnPart { line, amount }).collect();
+        let parts = burn_parts(till_state, parts);
         let taken = approved.account_debit();
         till_state.record(&ReceiptInput::Burn(Box::new(Redemption { taken: approved.movement, parts }))).await?;
         Ok(TillReply { taken: Some(taken), ..till_state.due_reply() })
+    }
+
+    /// Returns the points that paid for the goods which come back in an exchange, if they are more than the account
+    /// can give now.
+    fn carried_points(&self, till_state: &TillState, asset: u32) -> Option<AccountMovement> {
+        till_state.exchange_return().filter(|returned| returned.receipt.due().is_positive())?;
+        let own = self.own_points(till_state, asset);
+        let is_more = |moved: &AccountMovement| moved.asset == asset && moved.amount > own;
+        self.exchanged(till_state).into_iter().find(|moved| moved.kind == MovementKind::PutBack && is_more(moved))
+    }
+
+    fn own_points(&self, till_state: &TillState, asset: u32) -> Money {
+        let is_online = self.identified_customer(till_state).is_some_and(|customer| customer.online);
+        let wallet = self.known_wallet(till_state, Wallet::Points, Some(asset));
+        wallet.map_or(Money::ZERO, |wallet| if is_online { wallet.balance } else { wallet.here })
     }
 
     /// In an exchange the return closes after the sale, so the store does not know yet that it takes points back.
@@ -113,15 +139,9 @@ impl TillAccounts {
         let Some(receipt) = till_state.receipt().filter(|receipt| receipt.may_burn().is_ok()) else {
             return Money::ZERO;
         };
-        let (Some(programme), Some(customer)) =
-            (self.redemption_programme(till_state), self.identified_customer(till_state))
-        else {
-            return Money::ZERO;
-        };
-        let Some(wallet) = self.known_wallet(till_state, Wallet::Points, Some(programme.asset)) else {
-            return Money::ZERO;
-        };
-        let available = if customer.online { wallet.balance } else { wallet.here };
+        let Some(programme) = self.redemption_programme(till_state) else { return Money::ZERO };
+        let carried = self.carried_points(till_state, programme.asset);
+        let available = carried.map_or_else(|| self.own_points(till_state, programme.asset), |carried| carried.amount);
         let available = available.min(self.left_by_exchange(till_state).unwrap_or_default());
         let rule = &programme.burn;
         rule.points_for(loyalty::burn_max(rule, &goods_to_burn(receipt), available)).min(available)
@@ -185,9 +205,18 @@ impl TillAccounts {
             MovementKind::Earn => movement.amount,
             MovementKind::TakeBack => -movement.amount,
         });
+        let carried = till_state.receipt().and_then(OpenReceipt::carried_burn);
+        let change = changes.sum::<Money>() - carried.map_or(Money::ZERO, |burn| burn.taken.amount);
         // A shortfall becomes a debt; the balance never goes below zero.
-        Some((before.balance - before.owed.unwrap_or_default() + changes.sum::<Money>()).max(Money::ZERO))
+        Some((before.balance - before.owed.unwrap_or_default() + change).max(Money::ZERO))
     }
+}
+
+/// `amounts` has one for each live line of the open receipt.
+fn burn_parts(till_state: &TillState, amounts: Vec<Money>) -> Vec<BurnPart> {
+    let lines = till_state.receipt().into_iter().flat_map(OpenReceipt::live_lines).map(|line| line.number);
+    let parts = lines.zip(amounts).filter(|(_, amount)| amount.is_positive());
+    parts.map(|(line, amount)| BurnPart { line, amount }).collect()
 }
 
 /// Whether these are points of the receipt's customer. Those of the referrer have no number.

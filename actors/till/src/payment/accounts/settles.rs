@@ -287,9 +287,7 @@ fn returned_quantities(receipt: &OpenReceipt) -> BTreeMap<u32, Quantity> {
 
 /// Puts the points redeemed on the returned goods back into their lots, last lot first.
 fn points_to_put_back(found: &FoundReceipt, returning: &BTreeMap<u32, Quantity>) -> Option<AccountMovement> {
-    let burned =
-        |operation: &&AccountOperation| operation.kind == MovementKind::Spend && operation.wallet == Wallet::Points;
-    let operation = found.receipt.accounts.iter().find(burned)?;
+    let operation = found.receipt.debits().find(|debit| debit.wallet == Wallet::Points)?;
     let sold = wire::sold(found);
     let points_on_line =
         |line: u32| found.receipt.lines.iter().find(|sold| sold.line == line).map_or(Money::ZERO, |line| line.points);

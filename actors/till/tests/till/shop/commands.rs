@@ -68,7 +68,8 @@ pub(crate) fn percent(line: Option<u32>, hundredths: u32) -> TillCommand {
 
 /// Lines of a sale come back; none: all.
 pub(crate) fn back(of: ReceiptId, lines: &[(u32, &str)], tender: TenderKind) -> TillCommand {
-    let lines = lines.iter().map(|(line, part)| ReturnLine { line: *line, quantity: quantity(part) }).collect();
+    let lines =
+        lines.iter().map(|(line, part)| ReturnLine { line: *line, quantity: quantity(part), reason: None }).collect();
     TillCommand::Return { of: Some(of), lines, tender }
 }
 

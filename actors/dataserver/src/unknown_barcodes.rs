@@ -1,0 +1,153 @@
+//! Keeps the barcodes that tills have sold without knowing them, and publishes the items that cashiers have added.
+
+use std::time::Duration;
+
+use db::Executor;
+use domain::ids::StoreId;
+use domain::item::Item;
+use domain::money::Money;
+use futures_util::future::BoxFuture;
+use link::apply::DocumentHook;
+use link::datasets::read::{items_with_barcode, scan};
+use link::datasets::{self, encoded};
+use link::incoming::IncomingDocument;
+use link::notifier::Notifier;
+use messages::codec::to_body;
+use messages::v1::catalogue::ITEMS;
+use messages::v1::document::{AUDIT_NOTED, AuditKind, Document};
+use program::feature::NodeContext;
+use runtime::clock::DAY_MS;
+use runtime::reference::ActorRef;
+use sea_orm::{DatabaseTransaction, DbErr};
+use serde::{Deserialize, Serialize};
+
+use crate::requests::{PublishError, PutItems};
+
+/// The key is a barcode. Only the head office has this dataset, and the tills' documents fill it again after a restore.
+const DATASET: &str = "unknown_barcodes";
+/// The inbox names a barcode for this long, unless somebody deals with it sooner.
+const LISTED_MS: i64 = 14 * DAY_MS;
+/// The bell rings before the documents are committed.
+const COMMIT_TIME: Duration = Duration::from_millis(300);
+
+#[derive(Serialize, Deserialize)]
+pub(crate) struct UnknownBarcode {
+    pub(crate) barcode: String,
+    /// It is the name of the new item, or else of the group.
+    pub(crate) name: String,
+    pub(crate) price: Money,
+    pub(crate) store: StoreId,
+    pub(crate) at_ms: i64,
+    pub(crate) outcome: BarcodeOutcome,
+}
+
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum BarcodeOutcome {
+    SoldForAmount,
+    ToPublish(Box<Item>),
+    /// The item's row had this version, until somebody has looked after it.
+    Published(u64),
+}
+
+struct BarcodeCollector {
+    arrived: Notifier,
+}
+
+impl DocumentHook for BarcodeCollector {
+    fn applied<'a>(
+        &'a self,
+        transaction: &'a DatabaseTransaction,
+        documents: &'a [&'a IncomingDocument],
+    ) -> BoxFuture<'a, Result<(), DbErr>> {
+        Box::pin(async move {
+            for document in documents.iter().filter(|document| document.type_id == AUDIT_NOTED) {
+                let Ok(Document::AuditNoted(note)) = document.decoded() else { continue };
+                if note.kind != AuditKind::UnknownBarcode {
+                    continue;
+                }
+                datasets::create_and_lock(transaction, DATASET).await?;
+                // A sale for an amount must not take the place of an item that waits.
+                if note.item.is_none()
+                    && encoded::live_versions(transaction, DATASET, &[&note.subject]).await?.len() == 1
+                {
+                    continue;
+                }
+                let unknown = UnknownBarcode {
+                    barcode: note.subject.clone(),
+                    name: note.reason.clone(),
+                    price: note.amount.unwrap_or_default(),
+                    store: note.store.clone(),
+                    at_ms: note.at.timestamp_millis(),
+                    outcome: note.item.clone().map_or(BarcodeOutcome::SoldForAmount, BarcodeOutcome::ToPublish),
+                };
+                datasets::put(transaction, DATASET, vec![(note.subject.clone(), to_body(&unknown))]).await?;
+                self.arrived.notify();
+            }
+            Ok(())
+        })
+    }
+}
+
+async fn all(db: &dyn Executor) -> Result<Vec<UnknownBarcode>, DbErr> {
+    let mut found = Vec::new();
+    scan(db, DATASET, |_, unknown| found.push(unknown)).await?;
+    Ok(found)
+}
+
+async fn is_known(db: &dyn Executor, barcode: &str) -> Result<bool, DbErr> {
+    let has_code = !encoded::live_versions(db, ITEMS, &[barcode]).await?.is_empty();
+    Ok(has_code || !items_with_barcode(db, barcode).await?.is_empty())
+}
+
+/// Lists at most `limit` barcodes that still need somebody, the latest first.
+pub(crate) async fn waiting(db: &dyn Executor, limit: usize) -> Result<Vec<UnknownBarcode>, DbErr> {
+    let mut found = all(db).await?;
+    found.sort_by_key(|unknown| std::cmp::Reverse(unknown.at_ms));
+    let mut waiting = Vec::new();
+    for unknown in found {
+        let needs_somebody = match unknown.outcome {
+            _ if waiting.len() == limit => break,
+            BarcodeOutcome::Published(version) => {
+                encoded::row_version(db, ITEMS, &unknown.barcode).await? == Some(version)
+            }
+            _ => !is_known(db, &unknown.barcode).await?,
+        };
+        waiting.extend(needs_somebody.then_some(unknown));
+    }
+    Ok(waiting)
+}
+
+pub(crate) fn register(context: &mut NodeContext, publisher: ActorRef<PutItems>) {
+    let arrived = Notifier::default();
+    context.apply.add(std::sync::Arc::new(BarcodeCollector { arrived: arrived.clone() }));
+    let database = context.database.clone();
+    let clock = context.clock.clone();
+    let task = program::follower::follower("catalogue/unknown-barcodes", &arrived, COMMIT_TIME, async move || {
+        tokio::time::sleep(COMMIT_TIME).await;
+        for mut unknown in all(&database.reader).await? {
+            let key = unknown.barcode.clone();
+            let row = match &unknown.outcome {
+                BarcodeOutcome::ToPublish(item) if !is_known(&database.reader, &key).await? => {
+                    unknown.outcome = match publisher.ask(PutItems { items: vec![(**item).clone()] }).await? {
+                        Ok(published) => BarcodeOutcome::Published(published.version),
+                        Err(PublishError::Invalid(_)) => BarcodeOutcome::SoldForAmount,
+                        Err(error) => return Err(error.into()),
+                    };
+                    Some(to_body(&unknown))
+                }
+                BarcodeOutcome::ToPublish(_) => None,
+                _ if clock.now_ms() - unknown.at_ms > LISTED_MS => None,
+                _ => continue,
+            };
+            let transaction = database.begin().await?;
+            match row {
+                Some(body) => drop(datasets::put(&transaction, DATASET, vec![(key, body)]).await?),
+                None => drop(datasets::remove(&transaction, DATASET, vec![key]).await?),
+            }
+            transaction.commit().await?;
+        }
+        anyhow::Ok(())
+    });
+    context.tree.child(task);
+}

@@ -1,0 +1,92 @@
+//! Gives the catalogue's form of an item its cost, opening stock and terms of supply.
+
+use domain::money::Money;
+use domain::quantity::Quantity;
+use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
+use futures_util::future::LocalBoxFuture;
+use program::items::{BuyingTerms, ItemStock, OpeningStock, StockOfItem};
+use sea_orm::DbErr;
+use web::authentication::Principal;
+use web::forms::choice;
+use web::http_error::HttpError;
+use web::rights::StoreScope;
+use web::texts::Localizer;
+
+use crate::reports::CostMethod;
+use crate::rights::{KeepStock, ManageStock};
+use crate::setup::{self, SupplyTerms};
+use crate::{Stock, StockError, TEXTS, balances, pages, suppliers};
+
+fn may_keep(visitor: &Principal) -> bool {
+    visitor.may(KeepStock) && visitor.may(ManageStock) && visitor.stores.is_all()
+}
+
+impl Stock {
+    async fn chain_terms(&self, code: &str) -> Result<SupplyTerms, DbErr> {
+        let mut terms = setup::terms(&self.database.reader, "", Some(vec![code]), &StoreScope::default()).await?;
+        Ok(terms.remove(code).unwrap_or_default())
+    }
+
+    async fn stock_of_item(&self, visitor: &Principal, code: &str) -> Result<StockOfItem, DbErr> {
+        let db = &self.database.reader;
+        let balances = balances::of_item(db, code, None, CostMethod::Average).await?;
+        let SupplyTerms { supplier, price, least, .. } = self.chain_terms(code).await?;
+        let mut suppliers = Vec::from_iter(suppliers::all(db).await?.into_values());
+        suppliers.retain(|known| !known.is_archived || supplier.as_ref() == Some(&known.id));
+        suppliers.sort_by_key(|known| known.name.to_lowercase());
+        let directory = self.clock.directory();
+        let stores = setup::stores(db, &directory).await?;
+        Ok(StockOfItem {
+            quantity: Quantity::from_thousandths(balances.iter().map(|balance| balance.quantity).sum()),
+            value: Money::from_minor(balances.iter().map(|balance| balance.value).sum()),
+            terms: BuyingTerms { cost: price, least, supplier },
+            suppliers: suppliers.into_iter().map(|known| choice(known.id, known.name)).collect(),
+            stores: stores.iter().map(|code| choice(code, directory.store_name(code))).collect(),
+            may_keep: may_keep(visitor),
+        })
+    }
+
+    async fn save_item(&self, code: &str, terms: BuyingTerms, opening: Option<OpeningStock>) -> Result<(), StockError> {
+        let BuyingTerms { cost, least, supplier } = terms;
+        let stored = self.chain_terms(code).await?;
+        if cost != stored.price {
+            self.put_cost(code, cost).await?;
+        }
+        if least != stored.least || supplier != stored.supplier {
+            self.put_terms("", code, SupplyTerms { supplier, least, ..stored }).await?;
+        }
+        if let Some(OpeningStock { store, quantity }) = opening {
+            let lines = vec![DocumentLine { price: cost, ..DocumentLine::new(code, quantity) }];
+            let count = StockDocument { lines, ..StockDocument::new(StockDocumentKind::Count, store) };
+            self.enter(&self.author, count).await?;
+        }
+        Ok(())
+    }
+}
+
+impl ItemStock for Stock {
+    fn read<'a>(&'a self, visitor: &'a Principal, code: &'a str) -> LocalBoxFuture<'a, Result<StockOfItem, DbErr>> {
+        Box::pin(self.stock_of_item(visitor, code))
+    }
+
+    fn save<'a>(
+        &'a self,
+        visitor: &'a Principal,
+        code: &'a str,
+        terms: BuyingTerms,
+        opening: Option<OpeningStock>,
+    ) -> LocalBoxFuture<'a, Result<(), HttpError>> {
+        let refusal = |error| match error {
+            StockError::Invalid(invalid) => {
+                HttpError::against_rules(pages::error_message(&Localizer::new(&TEXTS, visitor.language), &invalid))
+            }
+            other => HttpError::internal(other),
+        };
+        Box::pin(async move {
+            if !may_keep(visitor) {
+                return Ok(());
+            }
+            self.acting_for(&visitor.name).save_item(code, terms, opening).await.map_err(refusal)
+        })
+    }
+}

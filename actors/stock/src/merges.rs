@@ -1,0 +1,206 @@
+//! Follows items that are merged or get another code.
+//!
+//! Movements never change (SK-1), so a production hands the old code's goods to its successor, at their cost. A receipt
+//! or a document that brings the old code later leaves a rest there, and that is handed over in the same way.
+
+use std::collections::BTreeMap;
+
+use db::QueryExt;
+use db::bulk::{self, UpsertSpec};
+use domain::item::merge::{GoodsChange, ItemMerge, Successors};
+use domain::limits::QUANTITY_MAX;
+use domain::quantity::Quantity;
+use domain::stock::document::{DocumentLine, DocumentState, StockDocument, StockDocumentKind};
+use sea_orm::{DatabaseTransaction, DbErr, FromQueryResult};
+
+use crate::documents::{self, queries};
+use crate::rows::values;
+use crate::rules::ExpiryLots;
+use crate::rules::movements::HANDOVER;
+use crate::rules::recipe::Recipe;
+use crate::{Stock, StockError, StockTransaction, ledger, setup};
+
+/// One round hands over at most this many rests.
+const RESTS_MAX: usize = 200;
+const SUCCESSOR: UpsertSpec = UpsertSpec {
+    key: &["code"],
+    replace: &["successor"],
+    ..UpsertSpec::new("stock_item", &["name", "search", "item_group", "barcodes"])
+};
+
+#[derive(FromQueryResult)]
+struct MergedRest {
+    store: String,
+    item: String,
+    successor: String,
+}
+
+/// Returns SQL for the code that stands today for `code`, which is SQL too.
+pub(crate) fn current_code_sql(code: &str) -> String {
+    format!("COALESCE((SELECT successor FROM stock_item m WHERE m.code = {code}), {code})")
+}
+
+pub(crate) async fn index_successors(transaction: &DatabaseTransaction) -> Result<(), DbErr> {
+    db::sql("UPDATE stock_item SET successor = NULL WHERE successor IS NOT NULL", []).execute(transaction).await?;
+    let successors = program::items::successors(transaction).await?;
+    let rows = successors.iter().flat_map(|(old, current)| values!["", "", "", "", old, current]);
+    bulk::write(transaction, &SUCCESSOR, rows.collect()).await
+}
+
+/// Tells whether the line of a production moves goods between two codes of one item.
+pub(crate) fn is_handover(line: &DocumentLine, successors: &Successors) -> bool {
+    let [(part, quantity)] = &line.parts[..] else { return false };
+    *quantity == line.quantity && successors.current(part) == successors.current(&line.item)
+}
+
+/// Goods keep their dates, which are taken from `lots`. A rest below zero is filled from the successor's goods.
+fn handover_lines(rest: &MergedRest, quantity: Quantity, lots: &mut ExpiryLots) -> Vec<DocumentLine> {
+    let line = |giver: &String, taker: &String, amount: Quantity| {
+        let amount = amount.min(QUANTITY_MAX);
+        DocumentLine { parts: vec![(giver.clone(), amount)], ..DocumentLine::new(taker, amount) }
+    };
+    if !quantity.is_positive() {
+        return vec![line(&rest.successor, &rest.item, -quantity)];
+    }
+    let mut lines = Vec::new();
+    let mut undated = quantity;
+    for (day, dated) in lots {
+        let amount = undated.min(*dated);
+        *dated = *dated - amount;
+        undated = undated - amount;
+        lines.push(DocumentLine { expires: Some(*day), ..line(&rest.item, &rest.successor, amount) });
+    }
+    lines.push(line(&rest.item, &rest.successor, undated));
+    lines.retain(|line| line.quantity.is_positive());
+    lines
+}
+
+impl Stock {
+    pub(crate) async fn follow_goods(&self, change: &GoodsChange) -> Result<(), StockError> {
+        self.index_catalogue().await?;
+        match change {
+            GoodsChange::Group(rename) => self.follow_rename(rename).await,
+            GoodsChange::Item(merge) => {
+                self.unlisted().merge_recipes(merge).await?;
+                let change = self.unlisted().begin().await?;
+                merge_terms(&change.transaction, merge).await?;
+                merge_unfinished(&change, merge).await?;
+                change.transaction.commit().await?;
+                Ok(self.hand_over_rests().await?)
+            }
+        }
+    }
+
+    /// A restore brings back the merge itself, and all of this is then done again.
+    fn unlisted(&self) -> Stock {
+        Stock { lists_in_trail: false, ..self.clone() }
+    }
+
+    async fn merge_recipes(&self, merge: &ItemMerge) -> Result<(), StockError> {
+        let reader = &self.database.reader;
+        let now_ms = self.clock.now_ms();
+        let items: Vec<String> = db::sql("SELECT DISTINCT item FROM stock_recipe", []).fetch_column(reader).await?;
+        let recipes = setup::recipes_of(reader, items.iter().map(String::as_str).collect()).await?;
+        let mut changed = BTreeMap::new();
+        for item in &items {
+            let Some(recipe) = recipes.of(item, now_ms) else { continue };
+            let mut product = item.clone();
+            if recipes.of(&merge.into.0, now_ms).is_none() {
+                merge.follow(&mut product);
+            }
+            let followed = with_merged_part(recipe, &product, merge);
+            if product != *item || followed != *recipe {
+                changed.insert(product, followed);
+            }
+        }
+        if changed.is_empty() {
+            return Ok(());
+        }
+        match self.put_recipes(changed).await {
+            // The recipes would lead in a circle. They stay, and what they take of the old code is handed over.
+            Err(StockError::Invalid(_)) => Ok(()),
+            stored => stored,
+        }
+    }
+
+    /// Leaves no goods and no shortage under an old code.
+    pub(crate) async fn hand_over_rests(&self) -> Result<(), DbErr> {
+        let select = format!(
+            "SELECT b.store, b.item, i.successor FROM stock_item i CROSS JOIN stock_store s CROSS JOIN stock_balance b \
+             WHERE i.successor IS NOT NULL AND b.store = s.store AND b.item = i.code AND b.quantity <> 0 LIMIT {RESTS_MAX}"
+        );
+        for rest in db::sql(select, []).fetch_rows::<MergedRest>(&self.database.reader).await? {
+            match Box::pin(self.unlisted().hand_over(&rest)).await {
+                Err(StockError::Database(error)) => return Err(error),
+                // Today may be closed. The next round tries again.
+                Err(error) => tracing::debug!(%error, item = rest.item, "the rest of a merged item waits"),
+                Ok(()) => {}
+            }
+        }
+        Ok(())
+    }
+
+    async fn hand_over(&self, rest: &MergedRest) -> Result<(), StockError> {
+        let change = self.begin().await?;
+        let balances = ledger::balances(&change.transaction, &rest.store, vec![&rest.item]).await?;
+        let Some(balance) = balances.get(&rest.item) else { return Ok(()) };
+        let mut lots = balance.lots.clone();
+        for (place, quantity) in &balance.places {
+            let document = StockDocument {
+                place: place.clone(),
+                reference: HANDOVER.to_owned(),
+                note: format!("{} → {}", rest.item, rest.successor),
+                lines: handover_lines(rest, *quantity, &mut lots),
+                ..StockDocument::new(StockDocumentKind::Production, &rest.store)
+            };
+            change.enter("", document, None).await?;
+        }
+        Ok(change.transaction.commit().await?)
+    }
+}
+
+fn with_merged_part(recipe: &Recipe, product: &str, merge: &ItemMerge) -> Recipe {
+    let mut parts: Vec<(String, Quantity)> = Vec::new();
+    for (mut part, quantity) in recipe.parts.iter().cloned() {
+        if product != merge.into.0 {
+            merge.follow(&mut part);
+        }
+        match parts.iter_mut().find(|(known, _)| *known == part) {
+            Some((_, sum)) => *sum = *sum + quantity,
+            None => parts.push((part, quantity)),
+        }
+    }
+    Recipe { parts, ..recipe.clone() }
+}
+
+/// The item that stays takes the terms and offers that it lacks, and the suppliers' articles.
+async fn merge_terms(transaction: &DatabaseTransaction, merge: &ItemMerge) -> Result<(), DbErr> {
+    let statements = [
+        "UPDATE stock_terms SET item = $1 WHERE item = $2 AND store NOT IN (SELECT store FROM stock_terms WHERE item = $1)",
+        "UPDATE stock_offer SET item = $1 WHERE item = $2 \
+         AND supplier NOT IN (SELECT supplier FROM stock_offer WHERE item = $1)",
+        "UPDATE stock_article SET item = $1 WHERE item = $2",
+    ];
+    for statement in statements {
+        db::sql(statement, values![&merge.into.0, &merge.from.0]).execute(transaction).await?;
+    }
+    for table in ["stock_terms", "stock_offer"] {
+        db::sql(format!("DELETE FROM {table} WHERE item = $1"), values![&merge.from.0]).execute(transaction).await?;
+    }
+    Ok(())
+}
+
+/// Rewrites drafts, and the orders of which nothing has come yet. No movement depends on them.
+async fn merge_unfinished(change: &StockTransaction, merge: &ItemMerge) -> Result<(), DbErr> {
+    for mut document in queries::unfinished(&change.transaction).await? {
+        let names_it = document.lines.iter().any(|line| line.item == merge.from.0);
+        let basis = if document.state == DocumentState::Draft { document.basis } else { document.id };
+        let is_unanswered = basis == 0 || documents::answers(&change.transaction, basis).await?.is_empty();
+        let is_of_transfer = document.kind == StockDocumentKind::Arrival;
+        if names_it && is_unanswered && !is_of_transfer && (document.basis == 0 || document.kind.receives()) {
+            document.lines.iter_mut().for_each(|line| merge.follow(&mut line.item));
+            documents::store(change, &mut document).await?;
+        }
+    }
+    Ok(())
+}
