@@ -41,7 +41,8 @@ pub(crate) enum MachineCommand {
         /// Which deployment scheme to show (deploy/schemes).
         #[arg(long, value_enum, default_value_t)]
         scheme: demo::Scheme,
-        /// Give the shops the currency, taxes, regulated goods and simulated devices of this country.
+        /// Give the shops the currency, taxes, regulated goods and simulated devices of this country. A new folder is
+        /// British without it.
         #[arg(long, value_enum, ignore_case = true, conflicts_with_all = ["product", "scheme"])]
         country: Option<demo::market::Market>,
         /// Stop after this time ("60s", "5m") with a summary; without it, run until Ctrl+C.
@@ -107,7 +108,7 @@ impl RunCommand for MachineCommand {
                 machine::run::till(settings, language).await
             }
             MachineCommand::Demo { product, scheme, country, runs_for, data, listen } => {
-                return demo::run(product, scheme, country.unwrap_or_default(), runs_for, data, &listen).await;
+                return demo::run(product, scheme, country, runs_for, data, &listen).await;
             }
             MachineCommand::Join(command) => join::run(command).await,
             MachineCommand::Enrol(command) => enrol::run(command).await,

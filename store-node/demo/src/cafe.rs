@@ -25,6 +25,7 @@ use tokio::time::sleep;
 use super::shopper::{DemoPace, Footfall};
 use crate::chain::Chain;
 use crate::closing_check::ClosingCheck;
+use crate::market::Market;
 
 pub use menu::{items, setup};
 
@@ -66,9 +67,9 @@ pub(super) fn pages(door: &str) -> String {
 }
 
 /// The menu goes through the head office, where visitors can edit it.
-async fn publish_menu(chain: &Chain, restaurant: &RestaurantHandle) -> anyhow::Result<()> {
+async fn publish_menu(chain: &Chain, restaurant: &RestaurantHandle, market: Market) -> anyhow::Result<()> {
     const MENU_DEADLINE: Duration = Duration::from_secs(60);
-    let whole = setup();
+    let whole = setup(market);
     chain
         .hq()?
         .site()
@@ -94,13 +95,14 @@ impl Cafe {
         store: &StoreId,
         pace: DemoPace,
         footfall: Footfall,
+        market: Market,
     ) -> anyhow::Result<Cafe> {
         let site = &chain.store(store)?.site;
         let restaurant = site.app_state::<RestaurantHandle>().context("no restaurant runs")?;
         let print = site.app_state::<PrintServer>().context("no restaurant runs")?;
         // What a visitor has changed in an earlier run stays.
         if restaurant.menu.borrow().content.is_empty() {
-            publish_menu(chain, restaurant).await?;
+            publish_menu(chain, restaurant, market).await?;
         }
 
         let mut printers = Vec::new();
@@ -128,7 +130,7 @@ impl Cafe {
         let grill_and_bar = [printers[0].device.clone(), printers[1].device.clone()];
         let mut tasks = vec![actix::spawn(use_up_paper(grill_and_bar))];
         for (store, till) in chain.tills() {
-            tasks.push(actix::spawn(waiter::work(chain.till(&store, till)?.clone(), till, pace, footfall)));
+            tasks.push(actix::spawn(waiter::work(chain.till(&store, till)?.clone(), till, pace, footfall, market)));
         }
         Ok(Cafe { cook: actix::spawn(cook(print.clone())), print: print.clone(), printers, tasks })
     }

@@ -30,6 +30,7 @@ use super::goods;
 use super::shopper::{DemoPace, Footfall};
 use crate::chain::Chain;
 use crate::closing_check::ClosingCheck;
+use crate::market::Market;
 
 pub use bill::{GATE, halls, items, past_tickets, setup};
 
@@ -74,9 +75,10 @@ impl Cinema {
         store: &StoreId,
         pace: DemoPace,
         footfall: Footfall,
+        market: Market,
     ) -> anyhow::Result<Cinema> {
         let server = chain.store(store)?.site.app_state::<TicketServer>().context("no ticket server runs")?.clone();
-        let filled = server.venue.run(|venue, now| Ok(bill::fill(venue, now))).await;
+        let filled = server.venue.run(move |venue, now| Ok(bill::fill(venue, now, market))).await;
         let filled = filled.map_err(|refusal| anyhow::anyhow!(refusal.code()))?;
         filled.map_err(|invalid| anyhow::anyhow!(invalid.key))?;
 
@@ -86,7 +88,7 @@ impl Cinema {
             let node = chain.till(&store, till)?.clone();
             let printer = chain.emulated_devices(&store, till)?.printer;
             let random = StdRng::seed_from_u64(till.0.into());
-            let cashier = Cashier { node, printer, foyer: foyer.clone(), random, pace };
+            let cashier = Cashier { node, printer, foyer: foyer.clone(), random, pace, market };
             tasks.push(actix::spawn(cashier.work(till, footfall)));
         }
 
@@ -141,6 +143,7 @@ struct Cashier {
     foyer: Rc<RefCell<Foyer>>,
     random: StdRng,
     pace: DemoPace,
+    market: Market,
 }
 
 impl Cashier {
@@ -155,7 +158,11 @@ impl Cashier {
 
     /// Sells until the task is dropped.
     async fn work(mut self, till: TillId, footfall: Footfall) {
-        let Some(goods::DemoOperator { number: operator, pin, .. }) = goods::operator_of(till) else { return };
+        let Some(goods::DemoOperator { number: operator, pin, .. }) = goods::operator_of(self.market, till.0.into())
+        else {
+            return;
+        };
+        let float = self.market.money(FLOAT);
         for served in 0_u64.. {
             // The demonstration keeps its data, so it may find a receipt or a shift of another day.
             self.ask_till(TillCommand::Cancel).await;
@@ -164,8 +171,7 @@ impl Cashier {
                 self.ask_till(TillCommand::CloseShift { counted: None }).await;
             }
             if view.shift_overdue || view.shift.is_none() {
-                self.ask_till(TillCommand::OpenShift { operator: operator.clone(), pin: pin.to_owned(), float: FLOAT })
-                    .await;
+                self.ask_till(TillCommand::OpenShift { operator: operator.clone(), pin: pin.clone(), float }).await;
             }
             self.serve().await;
             self.pause(6_000).await;
@@ -201,7 +207,7 @@ impl Cashier {
 
         let mut due = self.ask_till(TillCommand::AddTickets(order)).await?.due?;
         self.pause(12_000).await;
-        for item in items().sample(&mut self.random, count / 2) {
+        for item in items(self.market).sample(&mut self.random, count / 2) {
             due = self.ask_till(TillCommand::Scan { data: item.code.0.clone(), quantity: None }).await?.due?;
         }
         let tender = if self.random.random_ratio(1, 3) { TenderKind::Cash } else { TenderKind::Card };

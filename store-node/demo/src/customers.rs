@@ -1,10 +1,12 @@
 //! The customers of the demonstration: their cards, the programme of points, the gift cards.
 
+use domain::customer::Contact;
 use domain::ids::ItemCode;
 use domain::loyalty::gift::gift_number;
 use domain::money::Money;
 use domain::vat::VatRate;
 use messages::v1::catalogue::Item;
+use serde_json::Value;
 
 use crate::chain::Chain;
 use crate::chain::accounts::ScriptCustomer;
@@ -34,6 +36,14 @@ const LOYALTY: &str = r#"{
     }],
     "gift": {"prefix": "2777", "reload": true}
 }"#;
+/// In Britain a customer gets 2p back for every full pound.
+const BRITISH_EARNING: &str =
+    r#"{"name": "2p for every pound", "campaign": 1, "give": {"per_step": {"step": "1", "points": "0.02"}}}"#;
+const BRITISH_NAMES: [&str; 10] =
+    ["Alice", "Ben", "Chloe", "David", "Emily", "Farah", "George", "Hannah", "Isaac", "Julia"];
+const BRITISH_SURNAMES: [&str; 11] =
+    ["Baker", "Campbell", "Davies", "Evans", "Khan", "Lewis", "Murphy", "Patel", "Roberts", "Taylor", "Walsh"];
+const STREETS: [&str; 4] = ["Mill Lane", "Church Street", "Orchard Close", "Station Road"];
 const NAMES: [&str; 10] =
     ["Alexey", "Boris", "Daria", "Elena", "Irina", "Maria", "Nikolai", "Oksana", "Sergei", "Vera"];
 const INITIALS: [char; 3] = ['K', 'P', 'S'];
@@ -47,6 +57,22 @@ pub(super) fn gift_card(random: u64) -> String {
     gift_number(GIFT_PREFIX, random)
 }
 
+pub(super) fn british_name(number: u32) -> String {
+    let index = number as usize - 1;
+    format!("{} {}", BRITISH_NAMES[index % BRITISH_NAMES.len()], BRITISH_SURNAMES[index % BRITISH_SURNAMES.len()])
+}
+
+/// The phones are in the range that Ofcom keeps free for fiction.
+pub(super) fn british_contact(number: u32) -> Contact {
+    Contact {
+        phones: vec![format!("07700 900{number:03}")],
+        email: format!("{}@example.com", british_name(number).to_lowercase().replace(' ', ".")),
+        address: format!("{} {}, Northbridge", number * 3 % 47 + 1, STREETS[number as usize % STREETS.len()]),
+        wants_offers: number.is_multiple_of(2),
+        ..Contact::default()
+    }
+}
+
 /// Publish the rules, and open the customers that do not exist from an earlier run.
 pub(super) async fn open(chain: &Chain, market: Market) -> anyhow::Result<()> {
     let gift = Item {
@@ -54,16 +80,22 @@ pub(super) async fn open(chain: &Chain, market: Market) -> anyhow::Result<()> {
         ..Item::new(ItemCode(GIFT_ITEM.to_owned()), "Gift card".to_owned(), market.money(GIFT_PRICE), VatRate::None)
     };
     chain.put_items(vec![gift]).await?;
-    chain.put_till_settings("loyalty".to_owned(), None, LOYALTY.to_owned()).await?;
+    let mut loyalty: Value = serde_json::from_str(LOYALTY)?;
+    if market == Market::Britain {
+        loyalty["programmes"][0]["earn"][0] = serde_json::from_str(BRITISH_EARNING)?;
+    }
+    chain.put_till_settings("loyalty".to_owned(), None, loyalty.to_string()).await?;
 
     for (index, number) in (0..).zip(1..=CUSTOMERS) {
         let card = card(number);
         if chain.customer_accounts(&card).await?.is_ok() {
             continue;
         }
+        let name = format!("{} {}.", NAMES[index % NAMES.len()], INITIALS[index / NAMES.len() % INITIALS.len()]);
         let new = ScriptCustomer {
             card,
-            name: format!("{} {}.", NAMES[index % NAMES.len()], INITIALS[index / NAMES.len() % INITIALS.len()]),
+            name: market.choose(british_name(number), name),
+            contact: market.choose(Some(british_contact(number)), None),
             points: Some(market.money(Money::from_minor(POINTS_STEP * i64::from(1 + number % 10)))),
             prepaid: number.is_multiple_of(3).then_some(market.money(PREPAID)),
             ..ScriptCustomer::default()

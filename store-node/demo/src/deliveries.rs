@@ -2,16 +2,41 @@
 
 use std::collections::HashMap;
 
-use chrono::{DateTime, Days, FixedOffset};
+use chrono::{DateTime, Days, FixedOffset, NaiveDate};
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
 use messages::v1::catalogue::Item;
 use messages::v1::receipt::Receipt;
+use stock::debts::NewDebtEntry;
+use stock::rules::debts::DebtKind;
 use stock::suppliers::Supplier;
 
+const PAYMENT_DAYS: u32 = 14;
+
 pub(super) fn supplier() -> Supplier {
-    Supplier { name: "Grocery wholesale".to_owned(), lead_days: 2, interval_days: 7, ..Supplier::default() }
+    Supplier {
+        name: "Valley Wholesale".to_owned(),
+        email: "orders@wholesale.example".to_owned(),
+        lead_days: 2,
+        interval_days: 7,
+        payment_days: Some(PAYMENT_DAYS),
+        ..Supplier::default()
+    }
+}
+
+/// Returns the payment of a delivery, if it was due by `today`.
+pub(super) fn payment(delivery: &StockDocument, today: NaiveDate) -> Option<NewDebtEntry> {
+    let day = delivery.at?.date_naive() + Days::new(PAYMENT_DAYS.into());
+    (day <= today).then(|| NewDebtEntry {
+        kind: DebtKind::Payment,
+        amount: delivery.gross_amount(),
+        day: Some(day),
+        pay_by: None,
+        settles: None,
+        reference: delivery.reference.clone(),
+        note: String::new(),
+    })
 }
 
 /// Brings what `receipts` will sell, and a little more. That of week 0 also fills the shelves.
@@ -45,6 +70,7 @@ pub(super) fn covering(
     }
     StockDocument {
         party: supplier.to_owned(),
+        reference: format!("VW-{store}-{}", 4_100 + week),
         at: Some(at),
         lines,
         ..StockDocument::new(StockDocumentKind::Delivery, store)

@@ -1,7 +1,8 @@
 //! The goods and people of the demonstration: a small grocery.
 
 use domain::barcode::expected_check_digit;
-use domain::ids::{ItemCode, OperatorNumber, TillId};
+use domain::ids::{ItemCode, OperatorNumber};
+use domain::item::variant::VariantOption;
 use domain::money::{Money, Price};
 use domain::vat::VatRate;
 use messages::v1::catalogue::{BarcodeKind, BarcodeRule, Item, OperatorRole, Unit};
@@ -62,6 +63,59 @@ const GOODS: [(&str, i64, u32, bool); 48] = [
     ("Carrier bag", 700, 22, false),
 ];
 
+/// These stand in for [`GOODS`] in Britain, with the same pictures. Each has its price in pence and its VAT per cent.
+const BRITISH_GOODS: [(&str, i64, u32); GOODS.len()] = [
+    ("Semi-skimmed milk 2 pints", 130, 0),
+    ("Whole milk 2 pints", 135, 0),
+    ("Double cream 300 ml", 165, 0),
+    ("Cottage cheese 300 g", 155, 0),
+    ("Salted butter 250 g", 235, 0),
+    ("Strawberry yoghurt 150 g", 85, 0),
+    ("Mature Cheddar", 1050, 0),
+    ("Red Leicester", 990, 0),
+    ("Wholemeal loaf", 160, 0),
+    ("White farmhouse loaf", 150, 0),
+    ("Baguette", 120, 0),
+    ("Free-range eggs, 6", 195, 0),
+    ("Bramley apples", 220, 0),
+    ("Bananas", 105, 0),
+    ("Vine tomatoes", 340, 0),
+    ("Courgettes", 260, 0),
+    ("Maris Piper potatoes", 95, 0),
+    ("Carrots", 75, 0),
+    ("Brown onions", 110, 0),
+    ("Chicken breast", 890, 0),
+    ("Pork loin steaks", 820, 0),
+    ("Beef mince 500 g", 475, 0),
+    ("Cumberland sausages 400 g", 325, 0),
+    ("Black pudding", 780, 0),
+    ("Salmon fillet", 2150, 0),
+    ("Smoked mackerel 200 g", 295, 0),
+    ("Basmati rice 1 kg", 225, 0),
+    ("Porridge oats 1 kg", 145, 0),
+    ("Spaghetti 500 g", 95, 0),
+    ("Sunflower oil 1 l", 215, 0),
+    ("Granulated sugar 1 kg", 115, 0),
+    ("Plain flour 1.5 kg", 125, 0),
+    ("Ground coffee 227 g", 425, 0),
+    ("Breakfast tea, 80 bags", 260, 0),
+    ("Milk chocolate 100 g", 165, 20),
+    ("Oat biscuits 300 g", 140, 0),
+    ("Still water 1.5 l", 85, 20),
+    ("Orange juice 1 l", 210, 20),
+    ("Ready salted crisps 150 g", 185, 20),
+    ("Ice cream cone", 160, 20),
+    ("Shampoo 400 ml", 275, 20),
+    ("Toothpaste 75 ml", 195, 20),
+    ("Washing powder 1.2 kg", 550, 20),
+    ("Washing-up liquid 450 ml", 145, 20),
+    ("Kitchen roll, 2 rolls", 235, 20),
+    ("AA batteries, 4", 375, 20),
+    ("Cat food pouch 85 g", 60, 20),
+    ("Bag for life", 30, 20),
+];
+const JAMS: [&str; 3] = ["Strawberry", "Raspberry", "Blackcurrant"];
+
 /// Each group has the number of its last item in [`GOODS`].
 const GROUPS: [(u32, &str); 7] = [
     (8, "Dairy"),
@@ -73,21 +127,22 @@ const GROUPS: [(u32, &str); 7] = [
     (48, "Household"),
 ];
 
-pub(super) const FOOD_VAT: VatRate = VatRate::percent(10);
 const CIGARETTES: u64 = 907;
 const WINE: u64 = 908;
 /// First barcode number of the items, in a range reserved for a shop's own country.
 const BARCODE_BASE: u64 = 460_000_000_000;
+const BRITISH_BARCODE_BASE: u64 = 500_000_000_000;
 /// Prefix of weight labels.
 const WEIGHT_PREFIX: &str = "22";
 
 pub(super) fn items(market: Market) -> Vec<Item> {
     let mut items = Vec::with_capacity(GOODS.len());
-    for (number, (name, price, vat, is_weighed)) in (1_u32..).zip(GOODS) {
+    for (number, ((name, price, vat, is_weighed), british)) in (1_u32..).zip(GOODS.into_iter().zip(BRITISH_GOODS)) {
+        let (name, price, vat) = market.choose(british, (name, price, vat));
         let code = ItemCode(format!("{number:04}"));
         items.push(Item {
             unit: if is_weighed { Unit::Kilogram } else { Unit::Piece },
-            barcodes: if is_weighed { Vec::new() } else { vec![ean13(BARCODE_BASE + u64::from(number))] },
+            barcodes: if is_weighed { Vec::new() } else { vec![barcode(market, number.into())] },
             group: GROUPS.iter().find(|(last, _)| number <= *last).map(|(_, group)| (*group).to_owned()),
             plu: is_weighed.then_some(number),
             ..Item::new(code, name.to_owned(), Money::from_minor(price), VatRate::percent(vat))
@@ -96,12 +151,34 @@ pub(super) fn items(market: Market) -> Vec<Item> {
     market.adapt(items)
 }
 
+pub(super) fn barcode(market: Market, number: u64) -> String {
+    ean13(market.choose(BRITISH_BARCODE_BASE, BARCODE_BASE) + number)
+}
+
+fn standard_item(market: Market, number: u64, name: &str, price: i64) -> Item {
+    Item {
+        barcodes: vec![barcode(market, number)],
+        ..Item::new(ItemCode(format!("{number:04}")), name.to_owned(), Money::from_minor(price), market.standard_vat())
+    }
+}
+
+/// Returns the variants of the one product, which only the British shop has.
+pub(super) fn variants(market: Market) -> Vec<Item> {
+    let product = "Farmhouse jam 340 g";
+    let variant = |(number, flavour): (u64, &str)| Item {
+        vat: market.food_vat(),
+        group: Some("Pantry".to_owned()),
+        variant_of: Some("JAM".to_owned()),
+        base_name: Some(product.to_owned()),
+        variant_options: vec![VariantOption { name: "Flavour".to_owned(), value: flavour.to_owned() }],
+        ..standard_item(market, number, &format!("{product}, {flavour}"), 295)
+    };
+    market.adapt(market.choose((51..).zip(JAMS).map(variant).collect(), Vec::new()))
+}
+
 /// Goods that make the till ask the cashier something.
 pub(super) fn particular_items(market: Market) -> Vec<Item> {
-    let make = |number: u64, name: &str, price: i64| Item {
-        barcodes: vec![ean13(BARCODE_BASE + number)],
-        ..Item::new(ItemCode(format!("{number:04}")), name.to_owned(), Money::from_minor(price), VatRate::percent(22))
-    };
+    let make = |number: u64, name: &str, price: i64| standard_item(market, number, name, price);
     let deposit = make(903, "Bottle deposit", 1_000);
     let mut items = vec![
         Item {
@@ -118,6 +195,13 @@ pub(super) fn particular_items(market: Market) -> Vec<Item> {
     let water = Item { marked: true, ..make(901, "Marked water 0.5 l", 6_490) };
     let for_adults = |item| Item { min_age: Some(18), excise: true, ..item };
     match market {
+        Market::Britain => {
+            let drinks = Some("Snacks and drinks".to_owned());
+            let ale = Item { min_age: Some(18), group: drinks, ..make(902, "Pale ale 500 ml", 260) };
+            let range = Some([Money::from_minor(100), Money::from_minor(5_000)]);
+            let flowers = Item { open_price: range, group: Some("Household".to_owned()), ..make(904, "Flowers", 500) };
+            items = vec![ale, flowers];
+        }
         Market::Generic => items.push(water),
         Market::Russia => {
             items.extend([water, for_adults(Item { marked: true, ..make(CIGARETTES, "Cigarettes", 18_500) })])
@@ -139,7 +223,7 @@ pub(super) fn regulated_label(market: Market, random: &mut StdRng) -> Option<Str
             Some(format!("0{}{:07}AC/UdGVz", ean13(BARCODE_BASE + CIGARETTES), random.random_range(0..10_000_000)))
         }
         Market::Ukraine => Some(ean13(BARCODE_BASE + WINE)),
-        Market::Generic | Market::UnitedStates => None,
+        Market::Britain | Market::Generic | Market::UnitedStates => None,
     }
 }
 
@@ -157,29 +241,41 @@ pub(super) fn barcode_rules() -> Vec<BarcodeRule> {
 pub(super) struct DemoOperator {
     pub(super) number: OperatorNumber,
     pub(super) name: &'static str,
-    pub(super) pin: &'static str,
+    pub(super) pin: String,
     pub(super) role: OperatorRole,
 }
 
-pub(super) fn operators() -> Vec<DemoOperator> {
-    [
-        ("1", "Anna Ivanova", "1111", OperatorRole::Cashier),
-        ("2", "Pavel Smirnov", "2222", OperatorRole::SeniorCashier),
-        ("9", "Olga Petrova", "9999", OperatorRole::StoreAdmin),
-    ]
-    .into_iter()
-    .map(|(number, name, pin, role)| DemoOperator { number: OperatorNumber(number.to_owned()), name, pin, role })
-    .collect()
+/// Each has a number, a British and another name, and a role. The PIN is the number four times.
+const STAFF: [(u32, &str, &str, OperatorRole); 7] = [
+    (1, "Amy Clarke", "Anna Ivanova", OperatorRole::Cashier),
+    (2, "Tom Hughes", "Pavel Smirnov", OperatorRole::SeniorCashier),
+    (3, "Priya Shah", "Irina Kovalenko", OperatorRole::SeniorCashier),
+    (4, "Callum Reid", "Andrei Melnik", OperatorRole::SeniorCashier),
+    (5, "Grace Okafor", "Daria Bondar", OperatorRole::SeniorCashier),
+    (6, "Owen Price", "Maksim Lysenko", OperatorRole::SeniorCashier),
+    (9, "Helen Wright", "Olga Petrova", OperatorRole::StoreAdmin),
+];
+
+pub(super) fn operators(market: Market) -> Vec<DemoOperator> {
+    let speaks_english = matches!(market, Market::Britain | Market::UnitedStates);
+    let operator = |(number, british, other, role): (u32, &'static str, &'static str, OperatorRole)| DemoOperator {
+        number: OperatorNumber(number.to_string()),
+        name: if speaks_english { british } else { other },
+        pin: number.to_string().repeat(4),
+        role,
+    };
+    STAFF.map(operator).into()
 }
 
-/// The first operator works at till 1, the second at till 2.
-pub(super) fn operator_of(till: TillId) -> Option<DemoOperator> {
-    operators().into_iter().nth(till.0 as usize - 1)
+/// Returns who works at the simulated till with this place, counted from 1. The first two operators are the visitor's.
+pub(super) fn operator_of(market: Market, place: u64) -> Option<DemoOperator> {
+    operators(market).into_iter().nth(usize::try_from(place).ok()? + 1)
 }
 
 /// People buy less of what is dear.
-pub(super) fn usual_grams(price: Price, random: &mut StdRng) -> u32 {
-    random.random_range(if price > Price::from_minor(60_000) { 120..400 } else { 300..1_400 })
+pub(super) fn usual_grams(market: Market, price: Price, random: &mut StdRng) -> u32 {
+    let is_dear = price.rounded() > market.money(Money::from_minor(30_000));
+    random.random_range(if is_dear { 150..500 } else { 300..1_400 })
 }
 
 /// What the scanner reads from `item`: its barcode, or a label with `grams` from the scales.

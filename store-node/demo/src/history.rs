@@ -1,6 +1,8 @@
 //! Makes up a business's last eight weeks. They are booked as an import from the till that it had before, because real
 //! tills would need minutes to sell them.
 
+use std::ops::Range;
+
 use anyhow::ensure;
 use chrono::{DateTime, Datelike, Days, FixedOffset, NaiveDate, NaiveTime, TimeDelta};
 use domain::ids::{ReceiptId, StoreId};
@@ -27,7 +29,7 @@ use crate::{cafe, cinema, customers, deliveries, goods};
 const WEEKS: u64 = 8;
 /// The first store has this many customers, from Monday to Sunday.
 const CUSTOMERS_BY_WEEKDAY: [u32; 7] = [54, 51, 55, 60, 75, 84, 63];
-/// These shares of a day's customers come in each hour. The stores never close, since the demo runs at any hour.
+/// These shares of a day's customers come in each hour. Those of the hours in which it is closed do not count.
 const SHARES_BY_HOUR: [u32; 24] = [2, 1, 1, 1, 1, 2, 4, 8, 12, 10, 10, 13, 18, 16, 11, 11, 15, 21, 23, 17, 11, 7, 4, 3];
 const BASKET_LINES_MAX: usize = 6;
 
@@ -41,14 +43,16 @@ pub(super) async fn enter(chain: &Chain, stores: &[&str], product: Product, mark
     let supplier =
         if product == Product::Store { Some(stock.put_supplier(deliveries::supplier()).await?) } else { None };
     let items = match product {
-        Product::Store => goods::items(market),
-        Product::Service => cafe::items(),
-        Product::Show => [cinema::items(), cinema::past_tickets()].concat(),
+        Product::Store => [goods::items(market), goods::variants(market)].concat(),
+        Product::Service => cafe::items(market),
+        Product::Show => [cinema::items(market), cinema::past_tickets(market)].concat(),
     };
     let clock = hq.site().clock.clone();
     let first_day = clock.now().date_naive() - Days::new(7 * WEEKS);
     let shelves = items.iter().map(unit_line).collect::<Result<_, _>>()?;
-    let mut shoppers = PastShoppers { random: StdRng::seed_from_u64(1), shelves, clock: clock.clone() };
+    let random = StdRng::seed_from_u64(1);
+    let opening_hours = if product == Product::Store { 7..22 } else { 12..23 };
+    let mut shoppers = PastShoppers { random, shelves, market, opening_hours, first_till: 1, clock: clock.clone() };
 
     for (store, size_percent) in stores.iter().zip(if product == Product::Store { [100, 65] } else { [260, 170] }) {
         let code = StoreId::new(store)?;
@@ -60,14 +64,46 @@ pub(super) async fn enter(chain: &Chain, stores: &[&str], product: Product, mark
             let receipts = Vec::from_iter(days.flat_map(|day| shoppers.day(&code, day, percent)));
             let at = clock.start_of(delivery_day) - TimeDelta::hours(3);
             if let Some(supplier) = &supplier {
-                stock.enter("demo", deliveries::covering(&items, &receipts, store, supplier, at, week)).await?;
+                let delivery = deliveries::covering(&items, &receipts, store, supplier, at, week);
+                let delivery = stock.enter("demo", delivery).await?;
+                if let Some(payment) = deliveries::payment(&delivery, clock.today()) {
+                    stock.enter_debt("demo", supplier, payment).await?;
+                }
             }
             let mut feed = PastReceipts(receipts.into_iter());
             let counts = backoffice::ledger::foreign::take(hq.database(), &mut feed, false).await?;
             ensure!(counts.skipped == 0, "{} receipts of the past weeks were refused", counts.skipped);
         }
+        shoppers.first_till += 2;
+    }
+
+    // The books are closed some days after the end of a month.
+    let recent_day = clock.today() - Days::new(3);
+    let last_closed_day = recent_day - Days::new(recent_day.day().into());
+    stock.close("demo", last_closed_day).await?;
+    if product == Product::Store && market == Market::Britain {
+        place_order(chain, StoreId::new(stores[0])?).await?;
     }
     Ok(())
+}
+
+/// A customer has ordered for a party.
+async fn place_order(chain: &Chain, store: StoreId) -> anyhow::Result<()> {
+    let site = chain.hq()?.site();
+    let request = serde_json::from_value(json!({
+        "customer": { "id": customers::card(1), "name": customers::british_name(1) },
+        "due": site.clock.today() + Days::new(3),
+        "note": "It is for a birthday party. She collects it after four.",
+        "lines": [
+            { "item": "0011", "quantity": "8" },
+            { "item": "0007", "quantity": "1.5" },
+            { "item": "0023", "quantity": "6" },
+            { "item": "0038", "quantity": "4" },
+        ],
+        "allow_backorder": true,
+    }))?;
+    let placed = orders::place(site, "demo", Uuid::new_v5(&Uuid::nil(), b"party"), store, &request).await;
+    placed.map(drop).map_err(|error| anyhow::anyhow!("the order was refused: {error:?}"))
 }
 
 fn unit_line(item: &Item) -> serde_json::Result<ReceiptLine> {
@@ -80,6 +116,10 @@ fn unit_line(item: &Item) -> serde_json::Result<ReceiptLine> {
 struct PastShoppers {
     random: StdRng,
     shelves: Vec<ReceiptLine>,
+    market: Market,
+    opening_hours: Range<i64>,
+    /// It is the place of the store's first till among all, and so tells who works there.
+    first_till: u64,
     clock: Clock,
 }
 
@@ -87,9 +127,11 @@ impl PastShoppers {
     /// Leaves out the part of the day that is still to come.
     fn day(&mut self, store: &StoreId, day: NaiveDate, size_percent: u32) -> Vec<Receipt> {
         let usual = CUSTOMERS_BY_WEEKDAY[day.weekday().num_days_from_monday() as usize];
-        let per_share = f64::from(usual * size_percent) / 100.0 / f64::from(SHARES_BY_HOUR.iter().sum::<u32>());
+        let shares = Vec::from_iter((0..).zip(SHARES_BY_HOUR).filter(|(hour, _)| self.opening_hours.contains(hour)));
+        let all_shares: u32 = shares.iter().map(|(_, share)| share).sum();
+        let per_share = f64::from(usual * size_percent) / 100.0 / f64::from(all_shares);
         let mut times = Vec::new();
-        for (hour, share) in (0..).zip(SHARES_BY_HOUR) {
+        for (hour, share) in shares {
             let customers = per_share * f64::from(share) + self.random.random_range(0.0..1.0);
             for _ in 0..customers as u32 {
                 let since_midnight = TimeDelta::seconds(hour * 3_600 + self.random.random_range(0..3_600));
@@ -104,14 +146,15 @@ impl PastShoppers {
     fn receipt(&mut self, store: &StoreId, at: DateTime<FixedOffset>) -> Receipt {
         let random = &mut self.random;
         let uid = ReceiptId(Uuid::new_v5(&Uuid::nil(), &random.random::<u128>().to_be_bytes()));
-        let mut receipt = foreign::receipt(uid, store.clone(), at, if random.random_ratio(3, 5) { "1" } else { "2" });
+        let cashier = goods::operator_of(self.market, self.first_till + u64::from(random.random_ratio(2, 5)));
+        let mut receipt = foreign::receipt(uid, store.clone(), at, &cashier.map(|it| it.number.0).unwrap_or_default());
         let count = random.random_range(1..=BASKET_LINES_MAX.min(self.shelves.len() / 3));
         for (line, shelf) in (1..).zip(self.shelves.sample(random, count)) {
             let pieces = if random.random_ratio(1, 4) { 2 } else { 1 };
             let thousandths = if shelf.unit.is_piece() {
                 pieces * 1_000
             } else {
-                goods::usual_grams(shelf.unit_price, random).into()
+                goods::usual_grams(self.market, shelf.unit_price, random).into()
             };
             let quantity = Quantity::from_thousandths(thousandths);
             let amount = line_amount(shelf.unit_price, quantity);

@@ -24,9 +24,10 @@ pub struct Invitation {
     pub(crate) token: String,
     pub(crate) ops_token: String,
     pub(crate) data: PathBuf,
-    /// The till's record names its devices.
+    /// These devices are emulated in the till's own process, so that it can sell after the demo has ended. With none,
+    /// the till's record names its devices.
     #[serde(default)]
-    pub(crate) follows_record: bool,
+    pub(crate) emulated_devices: Vec<String>,
 }
 
 impl Invitation {
@@ -60,11 +61,8 @@ impl Invitation {
     /// Settings for a till that accepts it.
     pub fn settings(self, data: Option<PathBuf>) -> anyhow::Result<StoreSettings> {
         let mut till = json!({ "number": self.till, "server": self.server, "token": self.token });
-        if !self.follows_record {
-            // They are in the till's own process, so that it can sell after the demo has ended.
-            for device in ["fiscal", "card_terminal", "qr_terminal", "scale", "printer"] {
-                till[device] = json!("memory");
-            }
+        for device in &self.emulated_devices {
+            till[device] = json!("memory");
         }
         let settings = json!({
             "roles": ["till"],

@@ -115,27 +115,24 @@ struct DemoPlan {
     stores: &'static [&'static str],
     /// Describes the nodes in words.
     size: &'static str,
-    items: Vec<Item>,
+    items: fn(Market) -> Vec<Item>,
 }
 
 impl DemoPlan {
-    fn of(product: Product, scheme: Scheme, market: Market) -> DemoPlan {
+    fn of(product: Product, scheme: Scheme) -> DemoPlan {
         let stores = &STORES[..1];
         match product {
-            Product::Store if scheme.is_single_shop() => DemoPlan {
-                folder: scheme.folder(),
-                stores,
-                size: "a single shop with two tills",
-                items: goods::items(market),
-            },
+            Product::Store if scheme.is_single_shop() => {
+                DemoPlan { folder: scheme.folder(), stores, size: "a single shop with two tills", items: goods::items }
+            }
             Product::Store => DemoPlan {
                 folder: scheme.folder(),
                 stores: &STORES,
                 size: "a head office, two stores and four tills",
-                items: goods::items(market),
+                items: goods::items,
             },
-            Product::Service => DemoPlan { folder: cafe::FOLDER, stores, size: cafe::SIZE, items: cafe::items() },
-            Product::Show => DemoPlan { folder: cinema::FOLDER, stores, size: cinema::SIZE, items: cinema::items() },
+            Product::Service => DemoPlan { folder: cafe::FOLDER, stores, size: cafe::SIZE, items: cafe::items },
+            Product::Show => DemoPlan { folder: cinema::FOLDER, stores, size: cinema::SIZE, items: cinema::items },
         }
     }
 }
@@ -152,11 +149,12 @@ impl Simulation {
         chain: &mut Chain,
         store: &StoreId,
         footfall: Footfall,
+        market: Market,
     ) -> anyhow::Result<Simulation> {
         Ok(match product {
             Product::Store => Simulation::Shop,
-            Product::Service => Simulation::Cafe(cafe::Cafe::open(chain, store, PACE, footfall).await?),
-            Product::Show => Simulation::Cinema(cinema::Cinema::open(chain, store, PACE, footfall).await?),
+            Product::Service => Simulation::Cafe(cafe::Cafe::open(chain, store, PACE, footfall, market).await?),
+            Product::Show => Simulation::Cinema(cinema::Cinema::open(chain, store, PACE, footfall, market).await?),
         })
     }
 
@@ -169,28 +167,31 @@ impl Simulation {
     }
 }
 
-/// Run the command.
+/// Runs the command. Without a `country`, a new folder is British, and another goes on as it began.
 pub async fn run(
     product: Product,
     scheme: Scheme,
-    market: Market,
+    country: Option<Market>,
     runs_for: Option<Duration>,
     data: Option<PathBuf>,
     listen: &str,
 ) -> anyhow::Result<ExitCode> {
     logging::start(LOG_FILTER, LogForm::Text, &LogTo::Stderr)?;
-    let DemoPlan { folder, stores, size, items } = DemoPlan::of(product, scheme, market);
-    let folder = market.country().map_or_else(|| folder.to_owned(), |country| format!("{folder}-{}", country.code));
+    let DemoPlan { folder, stores, size, items } = DemoPlan::of(product, scheme);
+    let foreign = country.filter(|market| *market != Market::Britain).and_then(Market::country);
+    let folder = foreign.map_or_else(|| folder.to_owned(), |country| format!("{folder}-{}", country.code));
     let data = data.unwrap_or_else(|| std::env::temp_dir().join(folder));
     let ops_token = OpsToken::random();
     let _lock = NodeLock::take(&data.join("demo"))?;
+    let market = Market::of_folder(country, &data)?;
+    let items = items(market);
     println!("OpenStore is starting: {size}, with databases in {}", data.display());
 
-    let mut options = chain_options(product, &data, listen, &ops_token)?;
-    if market != Market::Generic {
+    let mut options = chain_options(product, market, &data, listen, &ops_token)?;
+    if market.has_own_devices() {
         options.till_file = Some(serde_json::from_value(json!({ "number": GUEST_TILL }))?);
     }
-    let third_party = scheme.has_third_party().then(|| ThirdParty::open(&data)).transpose()?;
+    let third_party = scheme.has_third_party().then(|| ThirdParty::open(&data, market)).transpose()?;
     if let Some(third_party) = &third_party {
         options.sections.insert(HQ.to_owned(), third_party.exchange_settings()?);
     }
@@ -204,8 +205,10 @@ pub async fn run(
         None => chain.put_items(items).await?,
     }
     let third_party_task = third_party.clone().map(|third_party| actix::spawn(third_party.work()));
-    publish_basics(&chain, market).await?;
-    offers::publish(&chain, market).await?;
+    publish_basics(&chain, product, market).await?;
+    if product == Product::Store {
+        offers::publish(&chain, market).await?;
+    }
     // A demo that has run before keeps its past, and the pictures that its visitor has uploaded.
     if third_party.is_none() && !pictures::are_published(chain.hq()?).await? {
         tokio::try_join!(pictures::publish(chain.hq()?, product), history::enter(&chain, stores, product, market))?;
@@ -217,7 +220,7 @@ pub async fn run(
     market.equip(&chain, &store, GUEST_TILL).await?;
     let touch_links = touch_till.open(&mut chain, product, market).await?;
     let server = chain.store(&store)?.clone();
-    let simulation = Simulation::open(product, &mut chain, &store, footfall).await?;
+    let simulation = Simulation::open(product, &mut chain, &store, footfall, market).await?;
     if product != Product::Store {
         // Like any business with one site, it has its tables or halls in the head office's menu.
         let site = StoreSite { site: &server.site, store: store.clone(), limits: ::scales::pages::LIMITS };
@@ -233,7 +236,7 @@ pub async fn run(
         token,
         ops_token: ops_token.reveal().to_owned(),
         data: data.clone(),
-        follows_record: market != Market::Generic,
+        emulated_devices: market.emulated_devices().iter().map(ToString::to_string).collect(),
     };
     invitation.leave()?;
     welcome(&chain, &invitation, size, third_party.as_ref(), &touch_links, runs_for)?;
@@ -258,16 +261,23 @@ pub async fn run(
     Ok(if sales.passed && closing.passed { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
-fn chain_options(product: Product, data: &Path, listen: &str, ops_token: &OpsToken) -> anyhow::Result<ChainOptions> {
+fn chain_options(
+    product: Product,
+    market: Market,
+    data: &Path,
+    listen: &str,
+    ops_token: &OpsToken,
+) -> anyhow::Result<ChainOptions> {
     let mut options = ChainOptions::new(data.to_owned(), Clock::system());
     options.hq_listen = listen.to_owned();
     options.ops_token = Some(ops_token.reveal().to_owned());
     options.admin_password = Some(PASSWORD.to_owned());
     options.unknown_operators = UnknownOperators::Refuse;
     options.devices_remember = true;
+    options.has_fiscal_devices = market != Market::Britain;
     options.product = product;
     if product == Product::Store {
-        options.scales = BTreeMap::from([(StoreId::new(STORES[0])?, scales::of_store())]);
+        options.scales = BTreeMap::from([(StoreId::new(STORES[0])?, scales::of_store(market))]);
     }
     Ok(options)
 }
@@ -281,7 +291,7 @@ async fn start_tills(
     footfall: Footfall,
 ) -> anyhow::Result<Vec<JoinHandle<anyhow::Error>>> {
     let mut shoppers = Vec::new();
-    let mut seed = 1;
+    let mut place = 1;
     for &store in stores {
         let store = StoreId::new(store)?;
         for till in TILLS.map(TillId) {
@@ -290,9 +300,9 @@ async fn start_tills(
             chain.settle_catalogue(&store, till, SETTLE_DEADLINE).await?;
             let commands = chain.commands(&store, till)?;
             if product == Product::Store {
-                shoppers.push(actix::spawn(shopper::work(commands, seed, PACE, footfall, market)));
+                shoppers.push(actix::spawn(shopper::work(commands, place, PACE, footfall, market)));
             }
-            seed += 1;
+            place += 1;
         }
     }
     Ok(shoppers)
@@ -375,13 +385,17 @@ fn welcome(
         "\
 OpenStore is running: {size}{at_work}.
 
-  Head office      http://{hq}/        user {ADMIN}, password {PASSWORD}
+  Open http://{hq}/ and log in as {ADMIN}, with the password {PASSWORD}.
+
+To sell something yourself:
+{touch_links}
+  Your own till    cargo till          in another terminal; operator 1, PIN 1111; {hint}
+
+To look behind the scenes:
 {store_pages}{exchange}
   Operations       http://{hq}/ops     of the head office
                    http://{door}/ops     of store {}
   Operator's token {}
-{touch_links}
-  Your own till    cargo till          in another terminal; operator 1, PIN 1111; {hint}
   Databases        {}
 
 {until}",

@@ -15,7 +15,7 @@ const STORE_NAMES: [&str; 2] = ["High Street", "Station Square"];
 pub async fn open_grocery(chain: &Chain, market: Market, store: &str) -> anyhow::Result<()> {
     open_business(chain, Product::Store, market, &[store]).await?;
     chain.put_items(goods::items(market)).await?;
-    publish_basics(chain, market).await
+    publish_basics(chain, Product::Store, market).await
 }
 
 pub(crate) async fn open_business(
@@ -53,8 +53,8 @@ async fn name_business(chain: &Chain, product: Product, market: Market) -> anyho
         zone: zone_name.trim_start_matches(':').parse().unwrap_or(Zone::UTC),
         language: "en".to_owned(),
         product,
-        address: String::new(),
-        tax_number: String::new(),
+        address: market.choose("12 High Street, Northbridge NB1 2AB", "").to_owned(),
+        tax_number: market.choose("GB999999973", "").to_owned(),
         day_end_hour: Some(Business::usual_day_end(product)),
         is_setup_pending: false,
     };
@@ -75,13 +75,15 @@ async fn name_stores(chain: &Chain, stores: &[&str]) -> anyhow::Result<()> {
     Ok(())
 }
 
-pub(crate) async fn publish_basics(chain: &Chain, market: Market) -> anyhow::Result<()> {
-    chain.put_items(goods::particular_items(market)).await?;
-    for rule in goods::barcode_rules() {
-        chain.put_barcode_rule(rule).await?;
+pub(crate) async fn publish_basics(chain: &Chain, product: Product, market: Market) -> anyhow::Result<()> {
+    if product == Product::Store {
+        chain.put_items([goods::particular_items(market), goods::variants(market)].concat()).await?;
+        for rule in goods::barcode_rules() {
+            chain.put_barcode_rule(rule).await?;
+        }
     }
-    for goods::DemoOperator { number, name, pin, role } in goods::operators() {
-        chain.put_operator(number, name.to_owned(), pin.to_owned(), role, None).await?;
+    for goods::DemoOperator { number, name, pin, role } in goods::operators(market) {
+        chain.put_operator(number, name.to_owned(), pin, role, None).await?;
     }
     customers::open(chain, market).await
 }

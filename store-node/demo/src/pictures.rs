@@ -28,8 +28,10 @@ pub(super) async fn publish(hq: &HqNode, product: Product) -> anyhow::Result<()>
 fn cut_sheet(product: Product) -> anyhow::Result<Vec<RowEdit>> {
     let (items, first_square) = match product {
         Product::Store => (goods::items(Market::Generic), 0),
-        Product::Service => (cafe::items(), goods::items(Market::Generic).len()),
-        Product::Show => (cinema::items(), goods::items(Market::Generic).len() + cafe::items().len()),
+        Product::Service => (cafe::items(Market::Generic), goods::items(Market::Generic).len()),
+        Product::Show => {
+            (cinema::items(Market::Generic), goods::items(Market::Generic).len() + cafe::items(Market::Generic).len())
+        }
     };
     let sheet = image::load_from_memory(SHEET)?;
     let side = sheet.width() / COLUMNS;

@@ -2,13 +2,15 @@
 
 use std::time::Duration;
 
-use domain::ids::{OperatorNumber, ReceiptId};
+use domain::ids::ReceiptId;
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::tender::TenderKind;
 use messages::v1::catalogue::Item;
 use messages::v1::receipt::Receipt;
-use messages::v1::till::{PromptAnswer, ReturnLine, TillCommand, TillError, TillPrompt, TillReply};
+use messages::v1::till::{
+    GoodsTax, PromptAnswer, ReturnLine, TillCommand, TillError, TillPrompt, TillReply, UnknownGoods,
+};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use runtime::reference::{ActorRef, SendError};
@@ -46,16 +48,20 @@ impl Footfall {
 }
 
 /// Work the till until the task is dropped. Returns only if the till has a problem that a shopper cannot resolve.
+/// `place` counts the simulated tills from 1.
 pub async fn work(
     till: ActorRef<TillCommand>,
-    seed: u64,
+    place: u64,
     pace: DemoPace,
     footfall: Footfall,
     market: Market,
 ) -> anyhow::Error {
-    let random = StdRng::seed_from_u64(seed);
+    let random = StdRng::seed_from_u64(place);
+    let Some(operator) = goods::operator_of(market, place) else { return anyhow::anyhow!("nobody works at this till") };
     let mut shopper = Shopper {
         till,
+        operator,
+        has_unknown_goods: market == Market::Britain && place == 1,
         random,
         pace,
         footfall,
@@ -104,6 +110,9 @@ struct GiftCard {
 
 struct Shopper {
     till: ActorRef<TillCommand>,
+    operator: goods::DemoOperator,
+    /// The next shopper brings something that the catalogue lacks, so that the inbox has an entry.
+    has_unknown_goods: bool,
     random: StdRng,
     pace: DemoPace,
     footfall: Footfall,
@@ -127,9 +136,9 @@ impl Shopper {
     }
 
     async fn open_shift(&mut self) -> Result<(), ShopperError> {
-        let operator = OperatorNumber("2".to_owned());
+        let operator = self.operator.number.clone();
         match self
-            .ask(TillCommand::OpenShift { operator, pin: "2222".to_owned(), float: self.market.money(FLOAT) })
+            .ask(TillCommand::OpenShift { operator, pin: self.operator.pin.clone(), float: self.market.money(FLOAT) })
             .await
         {
             Ok(_) => Ok(()),
@@ -168,9 +177,19 @@ impl Shopper {
     async fn scan_basket(&mut self) -> Result<Money, ShopperError> {
         let lines = self.random.random_range(1..=BASKET_LINES_MAX);
         let mut due = Money::ZERO;
+        if std::mem::take(&mut self.has_unknown_goods) {
+            let unknown = UnknownGoods {
+                barcode: goods::barcode(self.market, 999),
+                name: None,
+                group: "Household".to_owned(),
+                tax: GoodsTax { class: self.market.standard_class(), rate: self.market.standard_vat() },
+                price: Money::from_minor(349),
+            };
+            self.try_ask(TillCommand::SellUnknown(Box::new(unknown))).await?;
+        }
         for _ in 0..lines {
             let item = self.goods[self.random.random_range(0..self.goods.len())].clone();
-            let data = goods::label(&item, goods::usual_grams(item.price, &mut self.random));
+            let data = goods::label(&item, goods::usual_grams(self.market, item.price, &mut self.random));
             let quantity = (item.plu.is_none() && self.random.random_ratio(1, 6))
                 .then(|| Quantity::from_thousandths(self.random.random_range(2..=4) * 1_000));
             let answer = self.ask(TillCommand::Scan { data, quantity }).await?;
@@ -278,7 +297,7 @@ impl Shopper {
 
     /// A customer hands over the exact sum, or the next round one.
     fn notes_for(&mut self, due: Money) -> Money {
-        let notes = if self.market == Market::UnitedStates {
+        let notes = if matches!(self.market, Market::Britain | Market::UnitedStates) {
             [1, 100, 500, 1_000, 2_000]
         } else {
             [1, 5_000, 10_000, 50_000, 100_000]
@@ -291,7 +310,7 @@ impl Shopper {
         let Some(line) = sold.lines.iter().find(|line| !line.voided && !line.load && line.amount.is_positive()) else {
             return Ok(());
         };
-        let lines = vec![ReturnLine { line: line.line, quantity: line.quantity }];
+        let lines = vec![ReturnLine { line: line.line, quantity: line.quantity, reason: None }];
         // Refund as it was paid, so that no approval is needed.
         let tender = sold.tenders.first().map_or(TenderKind::Cash, |paid| paid.tender);
         self.ask(TillCommand::Return { of: Some(of), lines, tender }).await?;

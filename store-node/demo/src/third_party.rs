@@ -8,13 +8,13 @@ use std::time::Duration;
 
 use anyhow::Context;
 use domain::money::Money;
-use domain::vat::VatRate;
 use messages::v1::catalogue::{Item, Unit};
 use program::settings::ConfigSections;
 use serde_json::json;
 use tokio::time::{Instant, sleep};
 
 use super::POLL_INTERVAL;
+use crate::market::Market;
 
 /// Its folders: goods for the chain, sales from it, and the sales that it has taken.
 const IN: &str = "in";
@@ -23,8 +23,8 @@ const BOOKED: &str = "booked";
 const GOODS_FLAG: &str = "goods-flag.txt";
 const EXPORT_EVERY_S: u64 = 3;
 /// Its tax groups for the two VAT rates that the groceries have.
-const TAX_GROUP_10: &str = "2";
-const TAX_GROUP_22: &str = "11";
+const FOOD_TAX_GROUP: &str = "2";
+const STANDARD_TAX_GROUP: &str = "11";
 
 #[derive(Clone, Copy, Default, PartialEq)]
 pub(super) struct DemoSales {
@@ -35,15 +35,16 @@ pub(super) struct DemoSales {
 #[derive(Clone)]
 pub(super) struct ThirdParty {
     pub(super) folder: PathBuf,
+    market: Market,
 }
 
 impl ThirdParty {
-    pub(super) fn open(data: &Path) -> anyhow::Result<ThirdParty> {
+    pub(super) fn open(data: &Path, market: Market) -> anyhow::Result<ThirdParty> {
         let folder = data.join("erp");
         for inner in [IN, OUT, BOOKED] {
             fs::create_dir_all(folder.join(inner))?;
         }
-        Ok(ThirdParty { folder })
+        Ok(ThirdParty { folder, market })
     }
 
     /// The head office's table `[exchange.erp]`.
@@ -55,7 +56,7 @@ impl ThirdParty {
             "settle_ms": 0,
             "to": self.folder.join(OUT),
             "every_s": EXPORT_EVERY_S,
-            "options": { "load_flag": GOODS_FLAG, "tax_groups": { TAX_GROUP_10: "10", TAX_GROUP_22: "22" } },
+            "options": { "load_flag": GOODS_FLAG, "tax_groups": { FOOD_TAX_GROUP: self.market.food_vat(), STANDARD_TAX_GROUP: self.market.standard_vat() } },
         }}))?;
         Ok(ConfigSections::default().with(settings))
     }
@@ -67,7 +68,7 @@ impl ThirdParty {
             let Item { code, name, price, .. } = item;
             let barcodes = item.barcodes.join(",");
             let is_weighed = u8::from(item.unit == Unit::Kilogram);
-            let tax_group = if item.vat == VatRate::percent(10) { TAX_GROUP_10 } else { TAX_GROUP_22 };
+            let tax_group = if item.vat == self.market.food_vat() { FOOD_TAX_GROUP } else { STANDARD_TAX_GROUP };
             let plu = item.plu.map(|plu| plu.to_string()).unwrap_or_default();
             write!(text, "{code};{barcodes};{name};;{price};;;{is_weighed};;;;;;;;;1;;;;;;{tax_group};;{plu};\r\n")?;
         }

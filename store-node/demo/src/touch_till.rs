@@ -45,7 +45,7 @@ impl DemoTouchTill {
             let json = serde_json::to_string(&favourites(market))?;
             chain.put_till_settings(QuickKeys::NAME.to_owned(), None, json).await?;
         }
-        if market == Market::Generic {
+        if !market.has_own_devices() {
             chain.set_fault(&self.store, TILL, "scale", WEIGHT)?;
         }
 

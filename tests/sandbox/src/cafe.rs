@@ -7,6 +7,7 @@ use std::sync::Arc;
 use chrono::TimeDelta;
 use demo::cafe;
 use demo::chain::{Chain, ChainOptions};
+use demo::market::Market;
 use domain::ids::{ItemCode, OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use domain::tender::TenderKind;
@@ -70,8 +71,8 @@ impl Plan {
     pub fn cafe(tills: u32) -> Plan {
         Plan {
             tills,
-            items: cafe::items(),
-            setup: cafe::setup(),
+            items: cafe::items(Market::Generic),
+            setup: cafe::setup(Market::Generic),
             stations: ["grill", "bar", "kitchen", "pass"].map(str::to_owned).into(),
             clock: Clock::by_hand("2026-06-01T12:00:00+03:00".parse().expect("a time")),
             sections: ConfigSections::default(),

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use chrono::{NaiveDateTime, TimeDelta};
 use demo::chain::{Chain, ChainOptions};
 use demo::cinema;
+use demo::market::Market;
 use domain::ids::{OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use domain::tender::TenderKind;
@@ -88,7 +89,7 @@ pub fn seats(session: SessionId, seats: impl IntoIterator<Item = SeatNo>) -> Tic
 /// The demonstration's set-up, with that many gates.
 pub fn setup(gates: u32) -> VenueSetup {
     let gate = |at: u32| Gate { name: format!("G{}", at + 1), till: Some(FIRST_GATE + at), admits: Vec::new() };
-    VenueSetup { gates: (0..gates).map(gate).collect(), ..cinema::setup() }
+    VenueSetup { gates: (0..gates).map(gate).collect(), ..cinema::setup(Market::Generic) }
 }
 
 /// A film in any hall but the theatre, where it is a play.
@@ -122,7 +123,7 @@ impl House {
         options.sections.insert(store.to_string(), sections.with(line.clone()));
         adjust(&mut options);
         let mut house = House { chain: Chain::start(options).await.expect("the chain starts"), store, line, folder };
-        house.chain.put_items(cinema::items()).await.expect("the goods are published");
+        house.chain.put_items(cinema::items(Market::Generic)).await.expect("the goods are published");
         house.chain.ensure_store(&house.store).await.expect("the store starts");
         for design in cinema::halls() {
             house.add_hall(design).await;
@@ -301,7 +302,7 @@ impl House {
 
     /// Returns what was paid back, or the code of the refusal.
     pub async fn refund(&self, till: u32, sale: &Receipt, line: u32) -> Result<Money, String> {
-        let lines = vec![ReturnLine { line, quantity: domain::quantity::Quantity::ONE }];
+        let lines = vec![ReturnLine { line, quantity: domain::quantity::Quantity::ONE, reason: None }];
         let reply = self.key(till, TillCommand::Return { of: Some(sale.uid), lines, tender: TenderKind::Cash }).await;
         reply.map(|reply| reply.receipt.expect("it is paid back").total).map_err(|error| error.code().to_owned())
     }

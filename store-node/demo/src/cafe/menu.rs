@@ -3,12 +3,23 @@
 use std::ops::RangeInclusive;
 
 use domain::ids::ItemCode;
-use domain::money::Money;
-use domain::vat::VatRate;
 use messages::v1::catalogue::Item;
 use restaurant::setup::{MenuEntry, Modifier, ModifierGroup, NONE, RestaurantSetup, Room, ServiceCharge};
 
-const VAT: VatRate = VatRate::percent(22);
+use crate::market::Market;
+
+/// So many units of a price make a pound.
+const UNITS_PER_POUND: i64 = 60;
+/// The British café has these dishes in place of those with the same codes.
+const BRITISH_DISHES: [(&str, &str); 7] = [
+    ("11", "Tomato soup"),
+    ("13", "Mackerel and new potatoes"),
+    ("31", "Gnocchi"),
+    ("33", "Chips"),
+    ("41", "Carrot cake"),
+    ("53", "Breakfast tea"),
+    ("55", "Draught beer, pint"),
+];
 
 /// Code, name, price in whole units, group.
 const DISHES: [(&str, &str, i64, &str); 18] = [
@@ -32,11 +43,22 @@ const DISHES: [(&str, &str, i64, &str); 18] = [
     ("61", "Burger combo", 850, "Combos"),
 ];
 
-pub fn items() -> Vec<Item> {
-    let item = |&(code, name, price, group): &(&str, &str, i64, &str)| Item {
-        group: Some(group.to_owned()),
-        min_age: name.contains("beer").then_some(18),
-        ..Item::new(ItemCode(code.to_owned()), name.to_owned(), Money::from_minor(price * 100), VAT)
+fn dish_name(market: Market, code: &str) -> Option<&'static str> {
+    let usual = DISHES.iter().find(|(known, ..)| *known == code).map(|(_, name, ..)| *name);
+    let british = BRITISH_DISHES.iter().find(|(known, _)| *known == code).map(|(_, name)| *name);
+    market.choose(british.or(usual), usual)
+}
+
+pub fn items(market: Market) -> Vec<Item> {
+    let item = |&(code, name, price, group): &(&str, &str, i64, &str)| {
+        let name = dish_name(market, code).unwrap_or(name).to_owned();
+        let price = market.round_price(price, UNITS_PER_POUND);
+        Item {
+            group: Some(group.to_owned()),
+            min_age: name.contains("beer").then_some(18),
+            tax_class: market.standard_class(),
+            ..Item::new(ItemCode(code.to_owned()), name, price, market.standard_vat())
+        }
     };
     DISHES.iter().map(item).collect()
 }
@@ -50,23 +72,23 @@ fn entry(what: &str, station: &str, course: u8, groups: &[&str]) -> MenuEntry {
     MenuEntry { what: what.to_owned(), station, course: Some(course), groups: names(groups), ..MenuEntry::default() }
 }
 
-fn modifier(name: &str, price: i64) -> Modifier {
-    Modifier { name: name.to_owned(), price: Money::from_minor(price * 100), ..Modifier::default() }
-}
-
-/// A dish within another.
-fn part(code: &str, price: i64, station: &str, groups: &[&str]) -> Modifier {
-    let name = DISHES.iter().find(|(known, ..)| *known == code).map_or(code, |(_, name, ..)| name);
-    let station = Some(station.to_owned());
-    let item = Some(ItemCode(code.to_owned()));
-    Modifier { station, item, groups: names(groups), ..modifier(name, price) }
-}
-
 fn group(name: &str, choices: RangeInclusive<u32>, modifiers: Vec<Modifier>) -> ModifierGroup {
     ModifierGroup { name: name.to_owned(), least: *choices.start(), most: *choices.end(), free: 0, modifiers }
 }
 
-pub fn setup() -> RestaurantSetup {
+pub fn setup(market: Market) -> RestaurantSetup {
+    let modifier = |name: &str, price: i64| Modifier {
+        name: name.to_owned(),
+        price: market.round_price(price, UNITS_PER_POUND),
+        ..Modifier::default()
+    };
+    // It is a dish within another.
+    let part = |code: &str, price: i64, station: &str, groups: &[&str]| Modifier {
+        station: Some(station.to_owned()),
+        item: Some(ItemCode(code.to_owned())),
+        groups: names(groups),
+        ..modifier(dish_name(market, code).unwrap_or(code), price)
+    };
     let toppings = vec![modifier("Cheese", 60), modifier("Bacon", 90), modifier("Jalapeno", 40)];
     let room = |name: &str, tables: RangeInclusive<u32>| Room {
         plan: Default::default(),
@@ -95,7 +117,7 @@ pub fn setup() -> RestaurantSetup {
             group("Combo drink", 1..=1, vec![part("54", 0, "bar", &[]), part("52", 0, "bar", &["Milk"])]),
         ],
         rooms: vec![room("Hall", 1..=12).arranged(), room("Terrace", 21..=26).arranged()],
-        service: Some(ServiceCharge { hundredths: 1_000, vat: VAT, is_before_discounts: false }),
+        service: Some(ServiceCharge { hundredths: 1_000, vat: market.standard_vat(), is_before_discounts: false }),
         ..RestaurantSetup::default()
     }
 }

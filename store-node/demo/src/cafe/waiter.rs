@@ -20,6 +20,7 @@ use restaurant::tree::TillDesk;
 use tokio::sync::Mutex;
 
 use crate::goods::{self, DemoOperator};
+use crate::market::Market;
 use crate::shopper::{DemoPace, Footfall};
 
 const TABLES_EACH: u32 = 4;
@@ -32,15 +33,16 @@ struct Waiter {
     desk: TillDesk,
     operator: DemoOperator,
     pace: DemoPace,
+    market: Market,
     /// One receipt at a time.
     at_till: Mutex<()>,
 }
 
 /// Serves until the task is dropped.
-pub async fn work(till: TillNode, number: TillId, pace: DemoPace, footfall: Footfall) {
+pub async fn work(till: TillNode, number: TillId, pace: DemoPace, footfall: Footfall, market: Market) {
     let Some(desk) = till.desk.clone() else { return };
-    let Some(operator) = goods::operator_of(number) else { return };
-    let waiter = Waiter { till, desk, operator, pace, at_till: Mutex::new(()) };
+    let Some(operator) = goods::operator_of(market, number.0.into()) else { return };
+    let waiter = Waiter { till, desk, operator, pace, market, at_till: Mutex::new(()) };
     let tables = (1..=TABLES_EACH).map(|table| (number.0 - 1) * TABLES_EACH + table);
     join_all(tables.map(|table| waiter.keep_serving(table, footfall))).await;
 }
@@ -118,7 +120,7 @@ impl Waiter {
             4 => OrderCommand::PreBill { check: check.id, parts: guests, print: None },
             _ => OrderCommand::Tip {
                 order: Some(order),
-                amount: Money::from_minor(20_000),
+                amount: self.market.money(Money::from_minor(20_000)),
                 is_by_card: false,
                 waiter: None,
             },
@@ -137,8 +139,8 @@ impl Waiter {
         }
         if self.till.show.ask(till::ShowTill).await.ok()?.shift.is_none() {
             let operator = self.operator.number.clone();
-            let pin = self.operator.pin.to_owned();
-            self.ask_till(TillCommand::OpenShift { operator, pin, float: FLOAT }).await;
+            let pin = self.operator.pin.clone();
+            self.ask_till(TillCommand::OpenShift { operator, pin, float: self.market.money(FLOAT) }).await;
         }
 
         for _ in 0..RECEIPTS_MAX {

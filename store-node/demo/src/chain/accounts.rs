@@ -1,5 +1,6 @@
 //! Customer accounts of a chain: opening them at the root, reading them, and waiting until nodes agree.
 
+use domain::customer::{Contact, new_id};
 use domain::ids::StoreId;
 use domain::money::Money;
 use domain::tender::Wallet;
@@ -12,6 +13,7 @@ use processing::machine::subordinate::limits::pin_of;
 use processing::rules::ledger::transfer::LotTerms;
 use processing::rules::ledger::{AccountId, AccountKind};
 use serde_json::{Value, json};
+use uuid::Uuid;
 
 use super::{Chain, ChainRefusal};
 
@@ -25,6 +27,7 @@ pub const MONEY: u32 = 643;
 pub struct ScriptCustomer {
     pub card: String,
     pub name: String,
+    pub contact: Option<Contact>,
     pub pin: Option<String>,
     /// The certificate by which the customer pays no tax.
     pub tax_certificate: Option<String>,
@@ -152,9 +155,11 @@ fn open(root: &mut Root, new: &ScriptCustomer, now: processing::machine::InputTi
 
     let pin = new.pin.as_ref().map(|pin| pin_of(&new.card, pin));
     let card = Card { pin, ..Card::new(new.card.clone()) };
+    let id = new.contact.as_ref().map(|_| Card::new(new_id(Uuid::new_v5(&Uuid::nil(), new.card.as_bytes()))));
     let customer = Customer {
         name: new.name.clone(),
-        cards: vec![card],
+        contact: new.contact.clone().map(Box::new),
+        cards: [card].into_iter().chain(id).collect(),
         wallets: held.collect(),
         tax_certificate: new.tax_certificate.clone(),
         ..Customer::default()

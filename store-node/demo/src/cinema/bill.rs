@@ -2,7 +2,6 @@
 
 use chrono::{Datelike, Days, NaiveDate, NaiveTime, TimeDelta};
 use domain::ids::{ItemCode, TillId};
-use domain::money::Money;
 use domain::validation::ValidationError;
 use domain::vat::VatRate;
 use messages::v1::catalogue::Item;
@@ -15,8 +14,12 @@ use tickets::setup::{Gate, Pass, RefundRule, Season, Show, TicketPrice, VenueSet
 use tickets::venue::Venue;
 use tickets::venue::planning::SessionSeries;
 
+use crate::market::Market;
+
 /// The machine at the gate.
 pub const GATE: TillId = TillId(9);
+/// So many units of a price make a pound.
+const UNITS_PER_POUND: i64 = 50;
 const DAYS_PLANNED: u64 = 14;
 const FILM_DAYS_PLANNED: u64 = 2;
 
@@ -29,7 +32,7 @@ struct DemoShow {
 }
 
 enum ShowSchedule {
-    /// A film starts every two hours. The cinema never closes, so that there are guests at any hour.
+    /// A film starts every two hours from ten in the morning.
     Film { first_minute: i64 },
     /// The theatre's two plays take turns in the evenings.
     Play { series: &'static str, on_even_days: bool },
@@ -72,14 +75,14 @@ impl DemoShow {
         matches!(self.schedule, ShowSchedule::Film { .. })
     }
 
-    fn to_show(&self) -> Show {
+    fn to_show(&self, market: Market) -> Show {
         Show {
             id: 0,
             details: Default::default(),
             name: self.name.to_owned(),
             minutes: self.minutes,
-            vat: VatRate::None,
-            tax_class: None,
+            vat: ticket_vat(market),
+            tax_class: market.standard_class(),
             age: Some(self.age),
             certificate: if self.is_film() { format!("DEMO-{}", self.minutes) } else { String::new() },
             rules: if self.is_film() { String::new() } else { "Theatre".to_owned() },
@@ -93,7 +96,7 @@ impl DemoShow {
         let midnight = day.and_time(NaiveTime::MIN);
         match self.schedule {
             ShowSchedule::Film { first_minute } => {
-                let starts = (0..12).map(|turn| midnight + TimeDelta::minutes(first_minute + turn * 120)).collect();
+                let starts = (5..11).map(|turn| midnight + TimeDelta::minutes(first_minute + turn * 120)).collect();
                 Some(SessionSeries { show, hall, scale: "Cinema".to_owned(), series: String::new(), starts })
             }
             ShowSchedule::Play { series, on_even_days } => {
@@ -108,13 +111,15 @@ impl DemoShow {
     }
 }
 
-fn whole(units: i64) -> Money {
-    Money::from_minor(units * 100)
+fn ticket_vat(market: Market) -> VatRate {
+    market.choose(market.standard_vat(), VatRate::None)
 }
 
-pub fn items() -> Vec<Item> {
+pub fn items(market: Market) -> Vec<Item> {
     let item = |code: &str, name: &str, price: i64| {
-        Item::new(ItemCode(code.to_owned()), name.to_owned(), whole(price), VatRate::percent(22))
+        let price = market.round_price(price, UNITS_PER_POUND);
+        let item = Item::new(ItemCode(code.to_owned()), name.to_owned(), price, market.standard_vat());
+        Item { tax_class: market.standard_class(), ..item }
     };
     vec![
         item("11", "Popcorn", 350),
@@ -125,10 +130,10 @@ pub fn items() -> Vec<Item> {
 }
 
 /// The box office that the venue had before sold a ticket as an item.
-pub fn past_tickets() -> Vec<Item> {
+pub fn past_tickets(market: Market) -> Vec<Item> {
     let ticket = |(number, show): (u32, &DemoShow)| {
-        let price = if matches!(show.schedule, ShowSchedule::Film { .. }) { 450 } else { 1_200 };
-        Item::new(ItemCode(format!("T{number}")), show.name.to_owned(), whole(price), VatRate::None)
+        let price = market.round_price(if show.is_film() { 450 } else { 1_200 }, UNITS_PER_POUND);
+        Item::new(ItemCode(format!("T{number}")), show.name.to_owned(), price, ticket_vat(market))
     };
     (1..).zip(&SHOWS).map(ticket).collect()
 }
@@ -158,7 +163,8 @@ pub fn halls() -> Vec<HallDesign> {
     ]
 }
 
-pub fn setup() -> VenueSetup {
+pub fn setup(market: Market) -> VenueSetup {
+    let whole = |units| market.round_price(units, UNITS_PER_POUND);
     let price = |scale: &str, zone: &str, tariff: &str, price: i64| TicketPrice {
         scale: scale.to_owned(),
         zone: zone.to_owned(),
@@ -180,15 +186,15 @@ pub fn setup() -> VenueSetup {
     let rule = |days, percent| RefundRule { rules: "Theatre".to_owned(), days, percent };
     let sessions = vec!["3 Drama".to_owned(), "2 Ballet".to_owned()];
     VenueSetup {
-        shows: SHOWS.iter().map(DemoShow::to_show).collect(),
+        shows: SHOWS.iter().map(|show| show.to_show(market)).collect(),
         prices,
         refunds: vec![rule(10, 100), rule(5, 50), rule(3, 30)],
         seasons: vec![Season { name: "Five evenings".to_owned(), price: whole(6_000), sessions, zone: String::new() }],
         passes: vec![Pass {
             name: "Studio club".to_owned(),
             price: whole(2_000),
-            vat: VatRate::None,
-            tax_class: None,
+            vat: ticket_vat(market),
+            tax_class: market.standard_class(),
             visits: 8,
             days: 90,
             hall: "Studio".to_owned(),
@@ -201,13 +207,13 @@ pub fn setup() -> VenueSetup {
 }
 
 /// Plans two weeks. What a visitor has changed in an earlier run stays, and sessions that exist are not planned again.
-pub(super) fn fill(venue: &mut Venue, now: VenueTime) -> Result<(), ValidationError> {
+pub(super) fn fill(venue: &mut Venue, now: VenueTime, market: Market) -> Result<(), ValidationError> {
     if venue.timetable().halls().is_empty() {
         for design in halls() {
             venue.put_hall(None, design, now)?;
         }
         // Doors open early, since the guests come to the gate straight from the till.
-        venue.put_setup(VenueSetup { doors_minutes: 180, ..setup() }, now)?;
+        venue.put_setup(VenueSetup { doors_minutes: 180, ..setup(market) }, now)?;
     }
 
     for days_ahead in 0..DAYS_PLANNED {

@@ -226,7 +226,7 @@ fn discount_by(percent: Option<VatRate>, amount: Option<Money>) -> Result<Discou
 }
 
 fn returned(lines: &[ReturnLineAct]) -> Vec<ReturnLine> {
-    lines.iter().map(|line| ReturnLine { line: line.line, quantity: line.quantity }).collect()
+    lines.iter().map(|line| ReturnLine { line: line.line, quantity: line.quantity, reason: None }).collect()
 }
 
 fn counted_cash(counted: &super::script::ScriptCount) -> Result<CountedCash, OperationError> {

@@ -109,6 +109,7 @@ impl Runner {
                 let new = ScriptCustomer {
                     card: card.clone(),
                     name: name.clone(),
+                    contact: None,
                     pin: pin.clone(),
                     tax_certificate: tax_certificate.clone(),
                     points,
