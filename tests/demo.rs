@@ -40,6 +40,25 @@ fn the_venue_sells_tickets_and_admits_guests() {
 }
 
 #[test]
+#[ignore = "slow"]
+fn a_new_demo_is_british_and_goes_on_so() {
+    let folder = tempfile::tempdir().unwrap();
+    for _ in 0..2 {
+        let mut demo = std::process::Command::new(sandbox::program::binary("store-node"));
+        demo.args(["demo", "--scheme", "general", "--for", "3s", "--listen", "127.0.0.1:0"])
+            .env("TMPDIR", folder.path());
+        let ended = demo.output().unwrap();
+        let said = String::from_utf8_lossy(&ended.stdout);
+        assert!(ended.status.success() && said.contains("The head office agrees"), "{said}");
+    }
+    let mut report = std::process::Command::new(sandbox::program::binary("hq-node"));
+    report.args(["report", "sales", "--by", "item", "--format", "csv", "--data"]);
+    let sales = report.arg(folder.path().join("openstore-demo-general")).output().unwrap();
+    let sales = String::from_utf8_lossy(&sales.stdout);
+    assert!(sales.contains("Mature Cheddar") && !sales.contains("Kefir"), "{sales}");
+}
+
+#[test]
 #[ignore = "long"]
 fn a_country_has_its_own_devices_and_its_books_agree() {
     let folder = tempfile::tempdir().unwrap();

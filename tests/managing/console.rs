@@ -148,7 +148,7 @@ fn search_finds_each_kind_of_thing_for_those_who_may_see_it() {
             ("points", "Loyalty points", false),
             ("7000000001", "Card holder", false),
             ("holder", "Card holder", false),
-            ("inv-77", "Goods receipt S1-1", false),
+            ("inv-77", "Delivery S1-1", false),
             ("sons", "Suppliers Dairy", true),
             ("summer", "Summer prices", false),
             ("gift+cards", "Gift cards", false),

@@ -72,6 +72,9 @@ fn every_kind_of_touch_page_is_accessible_and_fits() {
             inspection.tablet.spot_of(".who").await;
             inspection.tablet.scan(&format!("{MILK}\n{COFFEE}")).await;
             inspection.check(&page("the sale"), "li + .chosen").await;
+            inspection.tablet.scan("5012345678900").await;
+            inspection.check(&page("an unknown barcode"), ".group-choices").await;
+            inspection.tablet.tap(".answers .btn").await;
             inspection.tablet.tap(".field").await;
             inspection.check(&page("the search"), ".keyboard").await;
             inspection.tablet.tap_all(&[".answers .btn", ".person"]).await;
@@ -85,6 +88,10 @@ fn every_kind_of_touch_page_is_accessible_and_fits() {
             inspection.check(&page("the change"), ".ask .figure").await;
             inspection.tablet.tap(".bar nav button:nth-child(3)").await;
             inspection.check(&page("the receipts"), ".found [aria-current]").await;
+            inspection.tablet.press(["F8".to_owned()]).await;
+            inspection.tablet.tap(".sold button").await;
+            inspection.check(&page("the refund"), ".taken").await;
+            inspection.tablet.press(["Escape".to_owned()]).await;
             inspection.tablet.tap(".bar nav button:last-child").await;
             inspection.check(&page("the menu"), ".task").await;
             inspection.tablet.press(["4".to_owned()]).await;

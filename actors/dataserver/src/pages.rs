@@ -58,7 +58,7 @@ pub struct CatalogueState {
     pub imports: watch::Receiver<ImportReport>,
     /// The folder of files that are being imported.
     pub data: Arc<PathBuf>,
-    pub stock: Arc<dyn program::items::ItemStock>,
+    pub stock: Arc<dyn program::items::ItemStockPort>,
 }
 
 impl AppState for CatalogueState {

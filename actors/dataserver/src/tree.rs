@@ -34,7 +34,7 @@ pub fn register(
     context: &mut NodeContext,
     published: Notifier,
     items_in_use: ItemsInUse,
-    stock: Arc<dyn program::items::ItemStock>,
+    stock: Arc<dyn program::items::ItemStockPort>,
 ) -> (Pages, RecordImporter) {
     let bells = [context.datasets_changed.clone(), published];
     let bell = Arc::new(move || bells.iter().for_each(Notifier::notify));

@@ -7,6 +7,7 @@ use std::ops::RangeInclusive;
 
 use chrono::NaiveDate;
 use domain::item::Item;
+use domain::item::merge::Successors;
 use domain::money::Money;
 use domain::promotion::{Basket, Promotion, PromotionOutcome, PromotionRules, PromotionVerdict};
 use messages::v1::catalogue::ITEMS;
@@ -49,7 +50,8 @@ struct Replay<'a> {
     limited: Vec<&'a Promotion>,
     used: BTreeMap<String, u32>,
     /// It says whether each item takes discounts now, for receipts that do not record that.
-    discountable: BTreeMap<String, bool>,
+    items: BTreeMap<String, Option<Item>>,
+    successors: Successors,
     results: ReplayResults,
 }
 
@@ -68,7 +70,8 @@ pub async fn run(
         l10n,
         limited,
         used: BTreeMap::new(),
-        discountable: BTreeMap::new(),
+        items: BTreeMap::new(),
+        successors: program::items::successors(reader).await?,
         results: ReplayResults::default(),
     };
 
@@ -79,7 +82,7 @@ pub async fn run(
         for from in (shift.first..=shift.last).step_by(PAGE_RECEIPTS as usize) {
             let to = shift.last.min(from.saturating_add(PAGE_RECEIPTS - 1));
             let receipts: Vec<Receipt> = shift.sales(reader, from..=to).await?.collect::<Result<_, _>>()?;
-            replay.load_discountable(reader, &receipts).await?;
+            replay.load_items(reader, &receipts).await?;
             for receipt in &receipts {
                 replay.add(receipt);
             }
@@ -91,14 +94,14 @@ pub async fn run(
 }
 
 impl Replay<'_> {
-    async fn load_discountable(&mut self, reader: &DatabaseConnection, receipts: &[Receipt]) -> anyhow::Result<()> {
-        let lines = receipts.iter().filter(|receipt| receipt.promotions.is_none()).flat_map(|receipt| &receipt.lines);
+    async fn load_items(&mut self, reader: &DatabaseConnection, receipts: &[Receipt]) -> anyhow::Result<()> {
+        let lines = receipts.iter().flat_map(|receipt| &receipt.lines);
         let codes: BTreeSet<&str> =
-            lines.map(|line| line.code.0.as_str()).filter(|code| !self.discountable.contains_key(*code)).collect();
-        let items: BTreeMap<String, Item> = catalogue::by_keys(reader, ITEMS, codes.iter().copied()).await?;
+            lines.map(|line| line.code.0.as_str()).filter(|code| !self.items.contains_key(*code)).collect();
+        let current = codes.iter().map(|code| self.successors.current(code));
+        let found: BTreeMap<String, Item> = catalogue::by_keys(reader, ITEMS, current).await?;
         for code in codes {
-            self.discountable
-                .insert(code.to_owned(), items.get(code).is_none_or(|item| item.discountable && !item.gift_card));
+            self.items.insert(code.to_owned(), found.get(self.successors.current(code)).cloned());
         }
         Ok(())
     }
@@ -106,10 +109,13 @@ impl Replay<'_> {
     /// Rebuilds a receipt's basket, with the replay's customer groups and used-up limits.
     fn basket_of(&self, receipt: &Receipt) -> Basket {
         let mut basket = receipt.basket();
-        if receipt.promotions.is_none() {
-            for article in &mut basket.articles {
-                article.is_discountable &= self.discountable.get(&article.code.0).copied().unwrap_or(true);
-            }
+        // A new promotion names the goods as they are today, and a receipt keeps only the tags that one has named.
+        for article in &mut basket.articles {
+            let Some(Some(item)) = self.items.get(&article.code.0) else { continue };
+            article.is_discountable &= receipt.promotions.is_some() || (item.discountable && !item.gift_card);
+            article.code = item.code.clone();
+            article.group.clone_from(&item.group);
+            article.facts.facets.extend(item.facets());
         }
 
         let number = receipt.customer.as_deref().unwrap_or_default();

@@ -54,7 +54,7 @@ function show(page, sent) {
 
   const around = ".content > :is(.refusal, .done, section:not(:has([data-upload])))";
   for (const old of document.querySelectorAll(around)) old.remove();
-  if (!page.querySelector(".add-error .error")) form.before(...page.querySelectorAll(".content > .refusal"));
+  if (!form.querySelector(".add-error .error")) form.before(...page.querySelectorAll(".content > .refusal"));
   form.after(...page.querySelectorAll(".content > section:not(:has([data-upload], .folded))"));
   form.parentElement?.append(...page.querySelectorAll(".content > section:has(.folded)"));
   history.replaceState(null, "", (form.action = page.querySelector("form.draft")?.getAttribute("action") ?? form.action));
@@ -67,7 +67,7 @@ function show(page, sent) {
 async function send(more) {
   const body = new URLSearchParams();
   for (const [name, value] of new FormData(form)) if (typeof value === "string") body.append(name, value);
-  for (const [name, value] of Object.entries({ add: "", ...more() })) body.set(name, value);
+  for (const [name, value] of Object.entries({ do: "save", add: "", ...more() })) body.set(name, value);
   const sent = values();
   try {
     const answer = await fetch(form.action, { method: "POST", body, signal: AbortSignal.timeout(ANSWER_DEADLINE_MS) });

@@ -200,9 +200,9 @@ async fn post(
     draft: StockDocument,
     rest: Option<OrderRest>,
 ) -> Result<StockDocument, StockError> {
-    let inherited = orders::inherited_rest(&change.transaction, &draft).await?;
+    let usual = orders::usual_rest(&change.transaction, &draft).await?;
     let document = Box::pin(posting::post(change, who, draft)).await?;
-    if let Some(rest) = rest.or(inherited) {
+    if let Some(rest) = rest.or(usual) {
         orders::decide_with(change, who, &document, rest).await?;
     }
     Ok(document)

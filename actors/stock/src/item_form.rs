@@ -4,7 +4,7 @@ use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
 use futures_util::future::LocalBoxFuture;
-use program::items::{BuyingTerms, ItemStock, OpeningStock, StockOfItem};
+use program::items::{BuyingTerms, ItemStockPort, OpeningStock, StockOfItem};
 use sea_orm::DbErr;
 use web::authentication::Principal;
 use web::forms::choice;
@@ -64,7 +64,7 @@ impl Stock {
     }
 }
 
-impl ItemStock for Stock {
+impl ItemStockPort for Stock {
     fn read<'a>(&'a self, visitor: &'a Principal, code: &'a str) -> LocalBoxFuture<'a, Result<StockOfItem, DbErr>> {
         Box::pin(self.stock_of_item(visitor, code))
     }

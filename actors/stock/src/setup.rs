@@ -19,6 +19,7 @@ use migrations::stock::{stock_recipe, stock_store, stock_terms};
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter, QuerySelect};
 use web::rights::StoreScope;
 
+use crate::documents::review;
 use crate::recovery::late_recipes;
 use crate::recovery::setup::{SetupStep, recipe_changes};
 use crate::rows::{KEYS_MAX, in_keys, row, values};
@@ -180,6 +181,25 @@ pub(crate) async fn learn(
     }
     bulk::write(transaction, &LEARNED, learned).await?;
     crate::invoice::articles::learn(transaction, document, lines).await
+}
+
+/// Takes back the last prices that a reversed delivery has taught. The store's latest delivery that stands gives them now.
+pub(crate) async fn unlearn(change: &StockTransaction, reversed: &StockDocument) -> Result<(), DbErr> {
+    if reversed.kind != StockDocumentKind::Delivery {
+        return Ok(());
+    }
+    let transaction = &change.transaction;
+    let taught = BTreeMap::from_iter(reversed.lines.iter().filter_map(|line| Some((line.item.as_str(), line.price?))));
+    let next = StockDocument { id: i64::MAX, ..StockDocument::new(StockDocumentKind::Delivery, &reversed.store) };
+    let standing = review::last_prices(transaction, &next, &Vec::from_iter(taught.keys().copied()), change.now).await?;
+    for (item, price) in taught.into_iter().filter(|(item, price)| standing.get(*item) != Some(price)) {
+        let before = standing.get(item).map(|price| price.thousandths());
+        let update = "UPDATE stock_terms SET price = $1 WHERE item = $2 AND store IN ('', $3) AND price = $4";
+        db::sql(update, values![before, item, &reversed.store, price.thousandths()]).execute(transaction).await?;
+        let update = "UPDATE stock_offer SET last_price = NULL WHERE item = $1 AND supplier = $2 AND last_price = $3";
+        db::sql(update, values![item, &reversed.party, price.thousandths()]).execute(transaction).await?;
+    }
+    Ok(())
 }
 
 fn add_recipes(recipes: &mut Recipes, found: Vec<stock_recipe::Model>) -> Result<(), DbErr> {

@@ -186,7 +186,7 @@ async fn people_sign_in_and_out_and_guessing_gets_slow() {
     let policy = page.headers()["content-security-policy"].to_str().unwrap().to_owned();
     assert!(policy.starts_with("default-src 'none'") && !policy.contains("unsafe"), "{policy}");
     let text = page.text().await.unwrap();
-    assert!(text.contains("Sales") && text.contains("/ops"), "the menu of an administrator has everything");
+    assert!(text.contains("Sales") && text.contains(">System<"), "the menu of an administrator has everything");
     assert!(!text.contains("style=") && !text.contains("onclick"), "nothing inline");
 
     // A page of another site cannot use the session, nor can a request that does not say where it comes from.

@@ -83,6 +83,7 @@ pub(super) async fn open(chain: &Chain, market: Market) -> anyhow::Result<()> {
     let mut loyalty: Value = serde_json::from_str(LOYALTY)?;
     if market == Market::Britain {
         loyalty["programmes"][0]["earn"][0] = serde_json::from_str(BRITISH_EARNING)?;
+        loyalty["programmes"][0]["decimals"] = 2.into();
     }
     chain.put_till_settings("loyalty".to_owned(), None, loyalty.to_string()).await?;
 

@@ -126,6 +126,7 @@ fn the_audit_knows_all_kinds() {
         JournalBroken,
         SettledLate,
         RefundFailed,
+        UnknownBarcode,
     ];
     let words = kinds.map(|kind| serde_json::to_value(kind).unwrap().as_str().unwrap().to_owned());
     assert_eq!(reports::REPORTS.find("audit").unwrap().spec().takes[0].values, words);

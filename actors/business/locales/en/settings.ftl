@@ -44,6 +44,7 @@ taxes-help = New items get the first class. To remove a tax, empty its name and 
 taxes-own-rates = These stores have rates of their own: { $stores }. A class that you add here has this page’s rates there too, until you choose the store and change them.
 taxes-none-sent = The form has no tax classes.
 taxes-class-in-use = The class “{ $class }” cannot be removed while items have it, such as “{ $item }”. Archive it, or give them another class first.
+taxes-class-kept = The class “{ $class }” cannot be removed, because a show, a menu or an open check may have it. Archive it instead.
 bad-name-twice = “{ $given }” is there twice.
 bad-rate-missing = Enter the rate of “{ $name }”, or 0.
 bad-tax-rate = “{ $given }” is not a tax rate. Enter a percentage from 0 to 100 with up to four decimals, such as 8.875.

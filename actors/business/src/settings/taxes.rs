@@ -4,6 +4,7 @@ use actix_web::web::Query;
 use askama::Template;
 use domain::ids::StoreId;
 use domain::tax::TaxClassId;
+use messages::v1::licence::Product;
 use messages::v1::settings::{SettingsSection, TaxRules};
 use program::taxes::rules_at_store;
 use serde::{Deserialize, Serialize};
@@ -59,6 +60,20 @@ impl BusinessSettings {
         let class = before.iter().find(|class| Some(&class.id) == item.tax_class.as_ref());
         let names = [("class", class.map_or("", |class| &class.name).into()), ("item", item.name.as_str().into())];
         Err(HttpError::against_rules(form.l10n.tr_with("taxes-class-in-use", names)))
+    }
+}
+
+/// Shows, checks and service charges are kept at the stores, so the head office cannot tell which classes they have.
+fn require_no_removal(page: &OwnerPage, before: &TaxRules, after: &TaxRules) -> Result<(), HttpError> {
+    let directory = page.records.directory();
+    let of_stores = directory.stores.values().filter_map(|store| store.product);
+    let mut products = of_stores.chain(directory.business.as_ref().map(|business| business.product));
+    let removed = before.classes.iter().find(|old| after.classes.iter().all(|class| class.id != old.id));
+    match removed.filter(|_| products.any(|product| product != Product::Store)) {
+        Some(class) => Err(HttpError::against_rules(
+            page.l10n.tr_with("taxes-class-kept", [("class", class.name.as_str().into())]),
+        )),
+        None => Ok(()),
     }
 }
 
@@ -155,6 +170,7 @@ async fn publish(
         rules.classes.retain(|own| !chain.iter().any(|class| class.id == own.id && class.taxes == own.taxes));
     } else {
         page.require_used_classes(form, &rules).await?;
+        require_no_removal(page, &stored, &rules)?;
     }
     Ok(page.put_section(&page.principal, store, &rules).await?)
 }

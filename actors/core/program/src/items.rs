@@ -37,8 +37,10 @@ pub async fn with_archived(db: &dyn Executor, codes: &[&str]) -> Result<BTreeMap
 pub async fn successors(db: &dyn Executor) -> Result<Successors, DbErr> {
     let mut merges = BTreeMap::new();
     scan(db, MERGED_ITEMS, |old: String, new: String| drop(merges.insert(old, new))).await?;
-    let on_sale = encoded::live_versions(db, ITEMS, &Vec::from_iter(merges.keys().map(String::as_str))).await?;
-    merges.retain(|old, _| !on_sale.contains_key(old));
+    for dataset in [ITEMS, ARCHIVED_ITEMS] {
+        let in_use = encoded::live_versions(db, dataset, &Vec::from_iter(merges.keys().map(String::as_str))).await?;
+        merges.retain(|old, _| !in_use.contains_key(old));
+    }
     Ok(Successors::new(&merges))
 }
 
@@ -88,7 +90,7 @@ pub struct OpeningStock {
 }
 
 /// The stock feature gives the catalogue's form of an item its part.
-pub trait ItemStock: Send + Sync {
+pub trait ItemStockPort: Send + Sync {
     fn read<'a>(&'a self, visitor: &'a Principal, code: &'a str) -> LocalBoxFuture<'a, Result<StockOfItem, DbErr>>;
 
     fn save<'a>(

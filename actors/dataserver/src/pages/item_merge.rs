@@ -144,7 +144,8 @@ async fn render(page: MergePage, form: &MergeForm, mut refusal: Option<HttpError
         String::new()
     });
 
-    let goods = ChangingGoods { items: [(form.code.clone(), item.clone())].into(), ..ChangingGoods::default() };
+    let items = [(form.code.clone(), item.clone())].into();
+    let goods = ChangingGoods { items, groups: Vec::new(), has_successor: form.way != SheetChoice::Archive };
     let uses = gather(&page.site, &page.principal, PageTopic::Uses(goods)).await;
     let sheet = MergeSheet {
         l10n: &page.l10n,

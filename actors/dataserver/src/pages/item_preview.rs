@@ -16,7 +16,7 @@ use web::http_error::{HttpError, HttpResult};
 use web::report::percent;
 
 use super::item_stock::StockEntry;
-use super::items::{self, ItemForm, ItemPage};
+use super::items::{self, ItemForm, ItemFormPage};
 use super::{archive, catalogue, failed};
 use crate::browse;
 use crate::item_index::{ItemOrder, ItemSelection};
@@ -25,7 +25,7 @@ use crate::tax_classes::TaxClasses;
 pub(super) const PATH: &str = "/catalogue/edit/preview";
 const SIMILAR_MAX: usize = 3;
 
-fn effect(page: &ItemPage, item: &Item, entry: &StockEntry) -> Panel {
+fn effect(page: &ItemFormPage, item: &Item, entry: &StockEntry) -> Panel {
     let l10n = &page.l10n;
     let mut sentences = vec![l10n.tr_with("item-effect", [("price", page.amount(item.price).into())])];
     if let Some(quantity) = entry.opening.filter(|quantity| quantity.is_positive()) {
@@ -36,7 +36,7 @@ fn effect(page: &ItemPage, item: &Item, entry: &StockEntry) -> Panel {
     Panel { title: page.tr("group-effect"), lead: sentences.join(" "), ..Panel::default() }
 }
 
-async fn margin(page: &ItemPage, item: &Item, entry: &StockEntry) -> Result<Option<Panel>, HttpError> {
+async fn margin(page: &ItemFormPage, item: &Item, entry: &StockEntry) -> Result<Option<Panel>, HttpError> {
     let Some(cost) = entry.cost.map(|cost| cost.rounded()) else { return Ok(None) };
     let taxes = read_tax_rules(&page.reader, None).await.map_err(failed)?;
     let price = item.price.rounded();
@@ -59,7 +59,7 @@ async fn margin(page: &ItemPage, item: &Item, entry: &StockEntry) -> Result<Opti
 }
 
 /// A new item may be one that is there already, or that was archived.
-async fn similar(page: &ItemPage, name: &str) -> Result<Option<Panel>, HttpError> {
+async fn similar(page: &ItemFormPage, name: &str) -> Result<Option<Panel>, HttpError> {
     let selection = ItemSelection { text: name.to_owned(), ..ItemSelection::default() };
     let found = page.index.find(selection, ItemOrder::BY_NAME, 0..SIMILAR_MAX).await.map_err(failed)?;
     let row = |item: Item, note: String| PanelRow {
@@ -77,7 +77,7 @@ async fn similar(page: &ItemPage, name: &str) -> Result<Option<Panel>, HttpError
     Ok((!rows.is_empty()).then(|| Panel { title: page.tr("item-similar"), rows, ..Panel::default() }))
 }
 
-pub(super) async fn panels(page: ItemPage, FormBody(sent): FormBody<Lenient<ItemForm>>) -> HttpResult {
+pub(super) async fn panels(page: ItemFormPage, FormBody(sent): FormBody<Lenient<ItemForm>>) -> HttpResult {
     let l10n = &page.l10n;
     let stored = if sent.is_new() { None } else { browse::item(&page.reader, &sent.code).await.map_err(failed)? };
     let classes = TaxClasses::read(&page.reader).await.map_err(failed)?;

@@ -220,7 +220,7 @@ pub struct ItemQuery {
     saved: String,
 }
 
-pub(super) type ItemPage = Page<ChangeCatalogue, CatalogueState>;
+pub(super) type ItemFormPage = Page<ChangeCatalogue, CatalogueState>;
 
 /// The list of an item's fields reads the others.
 #[derive(Deserialize)]
@@ -262,7 +262,7 @@ struct FormTemplate<'a> {
 }
 
 /// Adds the cost and the stock, and leaves out what the country has no use for.
-fn drawn_fields(page: &ItemPage, mut fields: Vec<Field>, stock: Vec<Field>, form_data: &FormData) -> Vec<Field> {
+fn drawn_fields(page: &ItemFormPage, mut fields: Vec<Field>, stock: Vec<Field>, form_data: &FormData) -> Vec<Field> {
     let country = page.site.directory().business.as_ref().and_then(|business| Country::with_code(&business.country));
     if country.is_some_and(|country| !country.fiscal_law.requires_device()) {
         fields.retain(|field| {
@@ -275,7 +275,7 @@ fn drawn_fields(page: &ItemPage, mut fields: Vec<Field>, stock: Vec<Field>, form
 }
 
 async fn render(
-    page: &ItemPage,
+    page: &ItemFormPage,
     query: &ItemQuery,
     is_new: bool,
     form_data: &FormData,
@@ -323,7 +323,7 @@ async fn render(
     Ok(answer)
 }
 
-pub async fn page(page: ItemPage, query: Query<ItemQuery>) -> HttpResult {
+pub async fn page(page: ItemFormPage, query: Query<ItemQuery>) -> HttpResult {
     let is_new = query.code.is_empty();
     let classes = TaxClasses::read(&page.reader).await.map_err(failed)?;
     let form_data = if is_new {
@@ -379,7 +379,7 @@ pub(super) fn read_item(l10n: &Localizer, fields: &[Field], sent: &Lenient<ItemF
 }
 
 /// Makes a number that no item has had, and that a cashier would not key for another.
-async fn free_code(page: &ItemPage) -> Result<String, DbErr> {
+async fn free_code(page: &ItemFormPage) -> Result<String, DbErr> {
     let known = count(&page.reader, ITEMS).await? + count(&page.reader, ARCHIVED_ITEMS).await?;
     for number in (FIRST_MADE_CODE + known..).take(MADE_CODE_TRIES) {
         let code = number.to_string();
@@ -392,7 +392,7 @@ async fn free_code(page: &ItemPage) -> Result<String, DbErr> {
     Ok(Uuid::now_v7().simple().to_string())
 }
 
-async fn change(page: &ItemPage, query: &ItemQuery, sent: &mut Lenient<ItemForm>) -> HttpResult {
+async fn change(page: &ItemFormPage, query: &ItemQuery, sent: &mut Lenient<ItemForm>) -> HttpResult {
     let l10n = &page.l10n;
     let is_new = sent.is_new();
     if is_new && sent.code.is_empty() {
@@ -464,7 +464,7 @@ async fn change(page: &ItemPage, query: &ItemQuery, sent: &mut Lenient<ItemForm>
 
 /// Returns the code of another item that has one of the barcodes which this one is given.
 pub(super) async fn other_with_new_barcode(
-    page: &ItemPage,
+    page: &ItemFormPage,
     stored: Option<&Item>,
     item: &Item,
 ) -> Result<Option<String>, HttpError> {
@@ -480,7 +480,7 @@ pub(super) async fn other_with_new_barcode(
 }
 
 pub async fn save(
-    page: ItemPage,
+    page: ItemFormPage,
     query: Query<ItemQuery>,
     FormBody(mut sent): FormBody<Lenient<ItemForm>>,
 ) -> HttpResult {

@@ -251,7 +251,7 @@ fn items_are_found_by_code_barcode_or_name_and_tills_read_what_is_printed() {
         assert!(
             refusal(list.clone().with("item", "GONE").press(&admin, "download").await).contains("not in this store")
         );
-        assert_eq!(list.press(&admin, "download").await.unwrap().matches("^XA").count(), 4);
+        assert_eq!(list.with("printer", "zpl").press(&admin, "download").await.unwrap().matches("^XA").count(), 4);
 
         for barcode in [LinearBarcode::retail("036000291452"), LinearBarcode::code_128("12345-L")] {
             shop.run(&format!(r#"{{"do":"scan","data":"{}"}}"#, barcode.unwrap().data())).await;

@@ -1,6 +1,6 @@
 ## Pages
 tab-recipes = Import recipes
-lines-file-note = An invoice or a list in CSV or Excel, or an electronic invoice in XML. You see how it was read before it replaces the lines. Save the form above first.
+lines-file-note = An invoice or a list in CSV or Excel, or an electronic invoice in XML. You see how it was read before it replaces the lines.
 import-title-invoice = Check the invoice from { $supplier }
 import-title-draft = Check the file: { $draft }
 import-apply-lines = Put the lines into the draft

@@ -45,6 +45,7 @@ new-document = Новый документ
 no-lines = Строк нет.
 not-in-catalogue = Нет в каталоге
 save-draft = Сохранить черновик
+edit = Изменить
 adjust-apply = Изменить остаток
 adjust-help = Введите, сколько насчитали, или сколько выбыло.
 adjust-counted = Товар пересчитан

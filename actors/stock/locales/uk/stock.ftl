@@ -45,6 +45,7 @@ new-document = Новий документ
 no-lines = Рядків немає.
 not-in-catalogue = Немає в каталозі
 save-draft = Зберегти чернетку
+edit = Змінити
 adjust-apply = Змінити залишок
 adjust-help = Введіть, скільки нарахували, або скільки вибуло.
 adjust-counted = Товар перераховано

@@ -33,7 +33,7 @@ async fn decision(db: &dyn Executor, order: i64, deliveries: &[StockDocument]) -
     Ok(history.iter().find_map(|change| rest_of(&change.action).filter(|_| holds(&change.detail))))
 }
 
-/// `deliveries` are the order's posted ones. If nobody has decided, the first of them closes the order.
+/// `deliveries` are the order's posted ones. Earlier releases noted no decision, and closed it with the first.
 pub(crate) async fn rest_of(db: &dyn Executor, order: i64, deliveries: &[StockDocument]) -> Result<OrderRest, DbErr> {
     let undecided = if deliveries.is_empty() { OrderRest::Follows } else { OrderRest::Closed };
     Ok(decision(db, order, deliveries).await?.unwrap_or(undecided))
@@ -43,12 +43,31 @@ fn answers_order(document: &StockDocument) -> bool {
     document.kind == StockDocumentKind::Delivery && document.basis != 0
 }
 
-/// Returns the decision that a correction must repeat, because it reverses the delivery that may have brought it.
-pub(super) async fn inherited_rest(db: &dyn Executor, draft: &StockDocument) -> Result<Option<OrderRest>, DbErr> {
-    if !answers_order(draft) || draft.replaces == 0 {
+/// Returns the decision to note with a delivery that brings none. The rest follows the first one. A correction repeats
+/// the decision, because it reverses the delivery that may have brought it.
+pub(super) async fn usual_rest(db: &dyn Executor, draft: &StockDocument) -> Result<Option<OrderRest>, DbErr> {
+    if !answers_order(draft) {
         return Ok(None);
     }
-    decision(db, draft.basis, &answers(db, draft.basis).await?).await
+    let deliveries = answers(db, draft.basis).await?;
+    let decided = decision(db, draft.basis, &deliveries).await?;
+    if draft.replaces != 0 {
+        return Ok(decided);
+    }
+    Ok((decided.is_none() && deliveries.is_empty()).then_some(OrderRest::Follows))
+}
+
+/// Returns the oldest open order of the delivery's store and supplier that waits for any of its goods.
+pub(crate) async fn answered_by(db: &dyn Executor, delivery: &StockDocument) -> Result<Option<i64>, DbErr> {
+    let open = queries::incoming(db, &delivery.store).await?;
+    for order in open.iter().rev().filter(|it| it.kind == StockDocumentKind::Order && it.party == delivery.party) {
+        let awaited = outstanding(order, &answers(db, order.id).await?);
+        let is_earlier = order.at <= delivery.at;
+        if is_earlier && awaited.iter().any(|awaited| delivery.lines.iter().any(|line| line.item == awaited.item)) {
+            return Ok(Some(order.id));
+        }
+    }
+    Ok(None)
 }
 
 /// Notes what was decided with a delivery that has just been posted, if its order has a rest.

@@ -67,7 +67,9 @@ pub(crate) async fn post(
     movements.append(&mut reversals);
     book(change, &document, movements, PostingCause::Document(document.id)).await?;
     if document.replaces != 0 {
-        postpone_stock_start(change, &get(transaction, document.replaces).await?).await?;
+        let replaced = get(transaction, document.replaces).await?;
+        postpone_stock_start(change, &replaced).await?;
+        setup::unlearn(change, &replaced).await?;
     }
 
     for lines in document.lines.chunks(ITEMS_AT_ONCE) {
@@ -111,6 +113,7 @@ pub(crate) async fn reverse(change: &StockTransaction, who: &str, document: Stoc
     let reversals = cancel(change, who, document.clone()).await?;
     book(change, &document, reversals, PostingCause::Document(document.id)).await?;
     postpone_stock_start(change, &document).await?;
+    setup::unlearn(change, &document).await?;
     update_basis(change, &StockDocument { state: DocumentState::Reversed, ..document }).await
 }
 

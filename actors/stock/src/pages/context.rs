@@ -126,7 +126,7 @@ impl StockContext {
         if is_warehouse_work(kind) { self.principal.may(HandleGoods) } else { self.may_buy() }
     }
 
-    /// Reversing a goods receipt takes back what its supplier is owed, which a storekeeper does not see.
+    /// Reversing a delivery takes back what its supplier is owed, which a storekeeper does not see.
     pub(super) fn may_reverse(&self, kind: StockDocumentKind) -> bool {
         if kind == StockDocumentKind::Delivery { self.may_buy() } else { self.may_write(kind) }
     }

@@ -70,7 +70,7 @@ async fn apply(
     let stock = context.stock();
     let who = context.principal.name.as_str();
     let id = document.id;
-    let action = form.action;
+    let action = form.chosen_action();
     let is_receiving = document.kind == StockDocumentKind::Transfer
         && matches!(action, DocumentAction::Receive | DocumentAction::Lose);
     let acting_store = if is_receiving { &document.party } else { &document.store };

@@ -74,6 +74,11 @@ pub(super) struct StockDraftForm {
 }
 
 impl StockDraftForm {
+    /// The button that removes a line names no action.
+    pub(super) fn chosen_action(&self) -> DocumentAction {
+        if self.remove.is_empty() { self.action } else { DocumentAction::Save }
+    }
+
     pub(super) fn version(&self) -> Result<u32, ValidationError> {
         self.version.parse().map_err(|_| validation_error!("", "bad-changed"))
     }
@@ -299,7 +304,7 @@ pub(super) async fn form_html(
 ) -> Result<String, StockError> {
     use DocumentAction::{Delete, Post, PostAndClose, Save};
     let draft = compared.document;
-    let refused = refused.filter(|form| matches!(form.action, Save | Post | PostAndClose | Delete));
+    let refused = refused.filter(|form| matches!(form.chosen_action(), Save | Post | PostAndClose | Delete));
     let fields = header_fields(context, draft).await?;
     let mut consent = Vec::from_iter(draft_notices::consent_field(context, compared).await?);
     let typed_at = refused.and_then(|form| context.moment(&draft.store, "at", &form.at).ok().flatten());

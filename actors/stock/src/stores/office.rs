@@ -23,6 +23,7 @@ use super::wire::{
     AskStockCopy, HandInDelivery, HandInDeliveryRpc, StockCopyCursor, StockCopyEnd, StockCopyLists, StockCopyPage,
     StockCopyRpc, WaitingDelivery,
 };
+use crate::documents::orders;
 use crate::ledger::revisions;
 use crate::ports::Reservations;
 use crate::recovery::{self, StockStep};
@@ -195,6 +196,7 @@ impl Stock {
                 return Err(validation_error!("", "bad-store-restored").into());
             }
             let mut document = delivery.document(store.as_str());
+            document.basis = orders::answered_by(&change.transaction, &document).await?.unwrap_or_default();
             scans::fill_prices(&change.transaction, &mut document, &StoreScope(vec![store.clone()])).await?;
             Ok(change.enter(&who, document, None).await?.id)
         });
@@ -249,7 +251,7 @@ async fn report_unposted(
     let invoice =
         if delivery.reference.is_empty() { String::new() } else { format!(" of invoice {}", delivery.reference) };
     let text = format!(
-        "The goods receipt{invoice} that {store} entered without its line is a draft under Stock, Documents. {obstacle}"
+        "The delivery{invoice} that {store} entered without its line is a draft under Stock, Documents. {obstacle}"
     );
     let at_ms = change.now.timestamp_millis();
     let about = format!("{store} {}", delivery.id);

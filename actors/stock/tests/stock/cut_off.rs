@@ -174,7 +174,7 @@ fn deliveries_wait_for_the_line_and_one_that_cannot_be_posted_becomes_a_draft() 
         await_copy(&mut shop, &pieces_in_all(10)).await;
         let incidents = shop.incidents().await;
         assert!(incidents.len() == 1 && incidents[0].contains("already posted as S1-1"), "{incidents:?}");
-        shows(&admin, "/inbox", "Goods receipt was not posted").await;
+        shows(&admin, "/inbox", "Delivery was not posted").await;
         shop.close().await;
     });
 }
@@ -210,6 +210,21 @@ fn a_delivery_whose_answer_is_lost_is_posted_once_and_cannot_be_deleted_meanwhil
         set_line(&mut shop, true).await;
         all_handed_in(&local).await;
         assert_eq!(documents(&admin).await, [" posted 40.00"]);
+        shop.close().await;
+    });
+}
+
+#[test]
+fn a_delivery_that_was_entered_without_the_line_answers_its_order() {
+    in_system(async {
+        let (mut shop, local) = open_on_files().await;
+        let admin = shop.visitor("admin").await;
+        let order = document(StockDocumentKind::Order, "S1", at("08:00"), &[("MILK", 10, "10.00")]);
+        let order = enter(&shop.chain().hq().expect("it runs").stock(), order).await.id;
+        receive(&local, "", &[["MILK", "4", "10.00"]]).await.expect("it waits");
+        all_handed_in(&local).await;
+        let rest = cells(&admin, &format!("/stock/document?id={order}"), &["quantity", "accepted", "rest"]).await;
+        assert_eq!(rest, ["10 4 6"]);
         shop.close().await;
     });
 }

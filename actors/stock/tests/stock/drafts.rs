@@ -38,8 +38,15 @@ impl DraftForm {
         DraftForm { address, fields }
     }
 
-    /// Types into the row with this index.
+    /// Types into the row with this index. Rows beyond the page's are added, as a program may.
     pub(super) fn row(mut self, index: usize, cells: &[(&str, &str)]) -> DraftForm {
+        let count = |fields: &[(String, String)], name: &str| fields.iter().filter(|(own, _)| own == name).count();
+        let rows = count(&self.fields, "lines.item").max(index + 1);
+        let shown = self.fields.iter().map(|(name, _)| name.clone()).filter(|name| name.starts_with("lines."));
+        for name in Vec::from_iter(shown.chain(cells.iter().map(|(column, _)| format!("lines.{column}")))) {
+            let missing = rows - count(&self.fields, &name);
+            self.fields.extend(std::iter::repeat_n((name, String::new()), missing));
+        }
         for (column, text) in cells {
             let mut inputs = self.fields.iter_mut().filter(|(name, _)| *name == format!("lines.{column}"));
             inputs.nth(index).expect(column).1 = (*text).to_owned();

@@ -119,7 +119,7 @@ fn the_rest_of_an_order_follows_or_is_closed() {
 }
 
 #[test]
-fn a_programs_first_delivery_closes_the_order_unless_it_asks_for_the_rest() {
+fn the_rest_of_an_order_follows_a_programs_delivery_until_it_is_closed() {
     in_system(async {
         let (mut shop, stock, admin) = open().await;
         admin.submit("/stock/item?item=MILK&store=S1", &[("do", "terms"), ("least", "101")]).await;
@@ -130,7 +130,7 @@ fn a_programs_first_delivery_closes_the_order_unless_it_asks_for_the_rest() {
         let lines = json!([{ "item": "MILK", "quantity": "40", "price": "5.00" }]);
         let delivery = json!({ "kind": "delivery", "store": "S1", "party": "1", "basis": order, "state": "posted", "lines": lines });
         let first = send_document(&admin, delivery.clone()).await;
-        assert_eq!(milk(&admin).await, "0 61");
+        assert_eq!(milk(&admin).await, "60 1");
 
         let store = shop.store.clone();
         let local = Visitor::admin_of(shop.chain(), &store).await;
@@ -167,6 +167,27 @@ fn a_first_day_is_not_scaled_up_to_a_week_and_a_transfer_is_no_sale() {
 
         // Nine days at 29 a week need 37.3, and one piece is left.
         assert_eq!(cells(&admin, "/stock/orders?store=S1", &["per_week", "order"]).await, ["5 37"]);
+        shop.close().await;
+    });
+}
+
+#[test]
+fn a_reversed_delivery_takes_its_price_along() {
+    in_system(async {
+        let (shop, stock, admin) = open().await;
+        let delivery = |time, price| document(StockDocumentKind::Delivery, "S1", at(time), &[("MILK", 10, price)]);
+        enter(&stock, delivery("08:00", "5.00")).await;
+        let mistyped = enter(&stock, delivery("08:30", "50.00")).await;
+        stock.reverse("test", mistyped.id).await.expect("reversed");
+        let id = stock.save("test", StockDocument::new(StockDocumentKind::Delivery, "S1")).await.expect("a draft").id;
+        DraftForm::open(&admin, id)
+            .await
+            .with("supplier", "1")
+            .with("add", "MILK")
+            .press(&admin, "save")
+            .await
+            .unwrap();
+        assert_eq!(cells(&admin, &format!("/stock/document?id={id}"), &["item", "price"]).await, ["MILK 5.00"]);
         shop.close().await;
     });
 }

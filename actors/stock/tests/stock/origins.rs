@@ -291,8 +291,8 @@ fn a_credit_note_is_made_from_its_delivery_and_deposits_have_no_stock_or_margin(
         let turnover = "S1,0.00,140.00,0.00,0.00,0.00,-18.00,0.00,0.00,72.00,0.00,-50.00,0.00,0.00,72.00";
         assert_eq!(rows(&admin, "/stock/reports?report=turnover").await, [turnover]);
         let movements = admin.page("/stock/item?item=KVASS&store=S1").await;
-        assert_eq!(movements.matches("Lowered the cost of its goods receipt by").count(), 1, "{movements}");
-        assert!(movements.contains("Lowered the cost of its goods receipt by 10.00"), "{movements}");
+        assert_eq!(movements.matches("Lowered the cost of its delivery by").count(), 1, "{movements}");
+        assert!(movements.contains("Lowered the cost of its delivery by 10.00"), "{movements}");
         assert!(stock.reverse("test", 1).await.expect_err("credited").to_string().contains("has a credit note"));
         shop.close().await;
     });

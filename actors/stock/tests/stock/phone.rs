@@ -1,4 +1,4 @@
-//! A stocktake and a goods receipt by phone, at a store server.
+//! A stocktake and a delivery by phone, at a store server.
 
 use domain::stock::document::{StockDocument, StockDocumentKind};
 use reqwest::Method;

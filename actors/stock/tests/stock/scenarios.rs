@@ -80,7 +80,7 @@ fn a_short_and_damaged_delivery_has_its_report_and_counts_against_the_supplier()
         );
         let paper = admin.page(differences).await;
         assert!(
-            paper.contains("Report of differences: Goods receipt S1-1") && paper.contains("Dairy &#38; &#60;Sons&#62;"),
+            paper.contains("Report of differences: Delivery S1-1") && paper.contains("Dairy &#38; &#60;Sons&#62;"),
             "{paper}"
         );
         assert_eq!(

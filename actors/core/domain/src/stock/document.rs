@@ -22,7 +22,7 @@ pub const LINES_MAX: usize = 100_000;
 #[serde(rename_all = "snake_case")]
 #[schemars(inline)]
 pub enum StockDocumentKind {
-    /// Goods receipt.
+    /// Delivery.
     #[default]
     Delivery,
     /// Stocktake.

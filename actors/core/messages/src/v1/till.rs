@@ -6,6 +6,7 @@ mod self_service;
 mod shift_end;
 mod tickets;
 mod unknown_goods;
+mod whole_receipt;
 
 use std::time::Duration;
 
@@ -20,7 +21,6 @@ use domain::promotion::ConsideredPromotion;
 use domain::quantity::Quantity;
 use domain::reason::Reason;
 pub use domain::receipt::DiscountBy;
-use domain::receipt::ReceiptKind;
 use domain::receipt::fiscal::{Buyer, CorrectionBasis};
 use domain::rights::RightRequest;
 use domain::tender::TenderKind;
@@ -33,6 +33,7 @@ pub use self::self_service::{AttendantTask, SelfServiceCommand};
 pub use self::shift_end::{CountedCash, OpenCheck};
 pub use self::tickets::TicketOrder;
 pub use self::unknown_goods::{GoodsTax, GroupChoices, GroupShown, NamedTax, UnknownGoods};
+pub use self::whole_receipt::{WholeLine, WholeReceipt};
 use super::catalogue::Unit;
 use super::document::{CashKind, ShiftTotals};
 use super::orders::CustomerOrderCommand;
@@ -363,27 +364,6 @@ pub struct VariantShown {
 pub enum ItemChoice {
     Code(ItemCode),
     Name(String),
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct WholeReceipt {
-    pub kind: ReceiptKind,
-    pub lines: Vec<WholeLine>,
-    pub tenders: Vec<ReceiptTender>,
-    pub of: Option<ReceiptId>,
-    pub operator: Option<OperatorNumber>,
-    /// The card or the phone by which the customer is known.
-    #[serde(default)]
-    pub customer: Option<String>,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct WholeLine {
-    pub code: ItemCode,
-    pub name: Option<String>,
-    pub quantity: Quantity,
-    pub price: Option<Money>,
-    pub vat: Option<VatRate>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -49,7 +49,7 @@ word-tender-corrected = Payment corrected
 word-vat-rate-missing = VAT rate missing on the fiscal device
 word-journal-broken = The till's journal was tampered with
 word-transfer-short = Goods did not arrive
-word-delivery-unposted = Goods receipt was not posted
+word-delivery-unposted = Delivery was not posted
 word-clock-wrong = Wrong clock at the till
 
 ## What it was about

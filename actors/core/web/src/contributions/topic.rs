@@ -67,6 +67,8 @@ pub struct GoodsUse {
 pub struct ChangingGoods {
     pub items: BTreeMap<String, Item>,
     pub groups: Vec<String>,
+    /// Another item takes over what these have.
+    pub has_successor: bool,
 }
 
 impl ChangingGoods {

@@ -74,3 +74,28 @@ fn a_foreign_renderer_draws_our_labels_and_a_foreign_reader_scans_them() {
         shop.close().await;
     });
 }
+
+#[test]
+#[ignore = "needs pdftoppm and zbarimg"]
+fn labels_on_an_office_sheet_are_scanned_by_a_foreign_reader() {
+    in_system(async {
+        let mut shop = open_shop().await;
+        let admin = store_admin(&mut shop).await;
+        let list = add_item(&admin, FilledForm::on(&admin.page(PRINT).await, PRINT), "MILK").await;
+        let list = add_item(&admin, list, "SHIRT-M").await;
+        for (sheet, used) in [("sheet:L7160", "20"), ("sheet:L7651", "64")] {
+            let form = list.clone().with("printer", sheet).with("used", used);
+            let fields = form.fields.iter().map(|(name, value)| (name.as_str(), value.as_str()));
+            let answer = admin.form(&form.action, &Vec::from_iter(fields.chain([("do", "download")]))).send().await;
+            let folder = tempfile::tempdir().unwrap();
+            std::fs::write(folder.path().join("labels.pdf"), answer.unwrap().bytes().await.unwrap()).unwrap();
+            let mut drawing = Command::new("pdftoppm");
+            drawing.args(["-r", "300", "-gray", "labels.pdf", "page"]).current_dir(folder.path());
+            assert!(drawing.status().unwrap().success());
+            // Only one label was left on the first sheet.
+            let read = ["page-1.pgm", "page-2.pgm"].map(|page| scan(&folder.path().join(page)));
+            assert_eq!(read, ["EAN-13:4600000000015", "EAN-13:0036000291452"], "{sheet}");
+        }
+        shop.close().await;
+    });
+}

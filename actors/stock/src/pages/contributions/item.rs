@@ -100,7 +100,7 @@ pub(super) async fn uses(page: &PanelPage, goods: &ChangingGoods) -> Result<Cont
         ref several => page.l10n.tr_with("left-items", [("count", several.len().into())]),
     };
     let value = page.amount(Money::from_minor(left.iter().map(|balance| balance.value).sum()));
-    let note = page.l10n.tr_with("left-worth", [("value", value.into())]);
+    let note = if goods.has_successor { value } else { page.l10n.tr_with("left-worth", [("value", value.into())]) };
     let link = PageLink::new(dotted(&[&amount, &note]), with_query(ITEM, [("item", left[0].item.as_str())]));
     uses.uses.insert(0, GoodsUse { kind: page.tr("tab-stock"), link });
     Ok(uses)

@@ -1,0 +1,249 @@
+//! Items are merged and given other codes while tills trade, and all that they had goes along.
+
+use std::collections::BTreeMap;
+
+use domain::ids::TillId;
+use domain::money::Money;
+use domain::stock::document::StockDocumentKind;
+use domain::tender::TenderKind;
+use messages::v1::till::TillCommand;
+use rand::rngs::StdRng;
+use rand::seq::IndexedRandom;
+use rand::{RngExt, SeedableRng};
+use reqwest::Method;
+use sandbox::books::document;
+use sandbox::management::{between, shows};
+use sandbox::office::until_ok;
+use sandbox::shop::Shop;
+use sandbox::stock_room::{at, enter, open};
+use sandbox::visitor::Visitor;
+use sandbox::{PATIENCE, in_system};
+use serde_json::{Value, json};
+
+const ITEMS: usize = 6;
+const DELIVERED: i64 = 100;
+const CARD: &str = "2900000000018";
+/// A customer earns a point for each 10.00. The promotion and the key are there to name an item.
+const RULES: &str = r#"{"do":"settings","section":"loyalty","value":{"programmes":[{"asset":1,"name":"Points","from":"2026-01-01","campaigns":[{"id":1,"name":"Everyday"}],"earn":[{"name":"A point for 10","campaign":1,"give":{"per_step":{"step":"10","points":"1"}}}]}]}}
+{"do":"account","card":"2900000000018","name":"Vera Lind","opening":{"points":"0"}}
+{"do":"promotion","id":1,"name":"Tenth free","goods":{"items":["A0"]},"offer":{"x_for_y":{"count":10,"paid":9}}}
+{"do":"settings","section":"quick_keys","value":{"keys":[{"item":"A1","label":"One"}]}}
+{"do":"open_shift","till":2,"operator":"2","pin":"2222","float":"0"}
+{"do":"settle"}"#;
+
+/// It is one of the items that the shop began with.
+struct FirstItem {
+    /// It is the code of the item that stands for it today.
+    code: String,
+    sold: i64,
+    taken: Money,
+}
+
+struct Trade {
+    shop: Shop,
+    owner: Visitor,
+    items: Vec<FirstItem>,
+    points: i64,
+}
+
+fn barcode(index: usize) -> String {
+    format!("BAR{index}")
+}
+
+impl Trade {
+    async fn open() -> Trade {
+        let (mut shop, stock, owner) = open().await;
+        let codes = Vec::from_iter((0..ITEMS).map(|index| format!("A{index}")));
+        for (index, code) in codes.iter().enumerate() {
+            let price = format!("{}0.00", index + 1);
+            let item = json!({ "do": "item", "code": code, "name": format!("Item {index}"), "price": price, "vat": "10", "group": "Group 0", "barcodes": [barcode(index)] });
+            shop.run(&item.to_string()).await;
+        }
+        shop.run(RULES).await;
+        let lines = Vec::from_iter(codes.iter().map(|code| (code.as_str(), DELIVERED, "4.00")));
+        enter(&stock, document(StockDocumentKind::Delivery, "S1", at("08:00"), &lines)).await;
+        let items = codes.into_iter().map(|code| FirstItem { code, sold: 0, taken: Money::ZERO }).collect();
+        Trade { shop, owner, items, points: 0 }
+    }
+
+    /// A till refuses an item once it has heard that it is archived.
+    async fn sell(&mut self, till: TillId, index: usize) {
+        let store = self.shop.store.clone();
+        let chain = &*self.shop.chain();
+        let ask = async |command| chain.ask(&store, till, PATIENCE, command).await.unwrap();
+        let Ok(scanned) = ask(TillCommand::Scan { data: barcode(index), quantity: None }).await else { return };
+        ask(TillCommand::Customer { number: CARD.to_owned() }).await.unwrap();
+        let amount = scanned.due.unwrap();
+        ask(TillCommand::Pay { tender: TenderKind::Cash, amount, number: None }).await.unwrap().receipt.unwrap();
+        self.items[index].sold += 1;
+        self.items[index].taken += amount;
+        self.points += amount.minor() / 1_000;
+    }
+
+    /// Returns whether the head office agreed.
+    async fn merge(&mut self, from: &str, into: &str, kind: &str) -> bool {
+        let merge = json!({ "from": from, "into": into, "kind": kind });
+        let is_done = self.owner.try_send_json(Method::POST, "/api/v1/item-merges", &merge).await.is_ok();
+        for item in self.items.iter_mut().filter(|item| is_done && item.code == from) {
+            into.clone_into(&mut item.code);
+        }
+        is_done
+    }
+
+    async fn set_line(&mut self, till: TillId, is_up: bool) {
+        let store = self.shop.store.clone();
+        self.shop.chain().set_till_link(&store, till, is_up).await.unwrap();
+    }
+
+    async fn change_at_random(&mut self, random: &mut StdRng, step: usize) {
+        let code = self.items.choose(random).unwrap().code.clone();
+        let other = self.items.choose(random).unwrap().code.clone();
+        let address = format!("/api/v1/items/{code}");
+        match random.random_range(0..7) {
+            0 => drop(self.merge(&code, &other, "duplicate").await),
+            1 => drop(self.merge(&code, &format!("N{step}"), "new_code").await),
+            // Only the item that has had this code gets it back.
+            2 => drop(self.merge(&code, &format!("A{}", random.random_range(0..ITEMS)), "new_code").await),
+            3 => drop(self.owner.ask(Method::DELETE, &address).send().await.unwrap()),
+            4 => drop(self.owner.post("/catalogue/archive", &[("code", &code)]).await),
+            5 => {
+                let Some(page) = self.owner.try_page(&address).await else { return };
+                let mut item: Value = serde_json::from_str(&page).unwrap();
+                item["name"] = format!("Name {step}").into();
+                self.owner.send_json(Method::PUT, &address, &item).await;
+            }
+            _ => {
+                let Some(page) = self.owner.try_page(&address).await else { return };
+                let item: Value = serde_json::from_str(&page).unwrap();
+                let rename = json!({ "from": item["group"], "to": format!("Group {step}") });
+                self.owner.send_json(Method::POST, "/api/v1/item-groups/rename", &rename).await;
+            }
+        }
+    }
+
+    /// Waits until the head office's figures are those that were counted here, each under today's code.
+    async fn check(&mut self) {
+        for till in [TillId(1), TillId(2)] {
+            self.set_line(till, true).await;
+        }
+        self.shop.run(r#"{"do":"settle"}"#).await;
+        let mut left = BTreeMap::<&str, i64>::new();
+        let mut taken = BTreeMap::<&str, Money>::new();
+        for item in &self.items {
+            *left.entry(&item.code).or_default() += DELIVERED - item.sold;
+            *taken.entry(&item.code).or_default() += item.taken;
+        }
+        taken.retain(|_, sum| !sum.is_zero());
+        let stock = left.iter().map(|(code, count)| format!("{code} {count} {}", Money::from_minor(count * 400)));
+        self.lists("/stock?store=S1&format=json", &["item", "quantity", "value"], stock.collect()).await;
+        let sales = taken.iter().map(|(code, sum)| format!("{code} {sum}"));
+        self.lists("/api/v1/reports/sales?by=item&from=2026-06-01&to=2026-06-30", &["code", "net"], sales.collect())
+            .await;
+
+        let customer = format!("/api/accounts/customers/{CARD}");
+        shows(&self.owner, &customer, &format!("\"balance\":\"{}.00\"", self.points)).await;
+        shows(&self.owner, "/api/v1/promotions", &format!("\"items\":[\"{}\"]", self.items[0].code)).await;
+        shows(&self.owner, "/api/v1/till-settings/quick_keys", &format!("\"{}\"", self.items[1].code)).await;
+    }
+
+    /// Rows whose figures are all zero do not count.
+    async fn lists(&self, path: &str, columns: &[&str], expected: Vec<String>) {
+        until_ok(path, async || {
+            let table = self.owner.json(path).await;
+            let cells =
+                |row: &Value| Vec::from_iter(columns.iter().map(|it| row[it].as_str().unwrap_or("?"))).join(" ");
+            let mut rows = Vec::from_iter(table.as_array().unwrap().iter().map(cells));
+            rows.retain(|row| !row.ends_with(" 0 0.00"));
+            rows.sort();
+            if rows == expected { Ok(()) } else { Err(format!("{rows:?} are not {expected:?}: {}", table[0])) }
+        })
+        .await;
+    }
+}
+
+#[test]
+fn a_duplicate_hands_over_its_stock_its_sales_and_what_a_till_sells_of_it_later() {
+    in_system(async {
+        let mut trade = Trade::open().await;
+        trade.sell(TillId(1), 0).await;
+        trade.set_line(TillId(2), false).await;
+        let preview = shows(&trade.owner, "/catalogue/merge?code=A0&way=merge&into=A1", "will have 199 in stock").await;
+        assert!(preview.contains("Tenth free") && !preview.contains("write it off"), "{preview}");
+        trade.owner.submit("/catalogue/merge", &[("code", "A0"), ("way", "merge"), ("into", "A1")]).await;
+        trade.items[0].code = "A1".to_owned();
+        trade.sell(TillId(2), 0).await;
+        assert!(trade.merge("A1", "B", "new_code").await);
+        assert!(!trade.merge("A2", "A1", "new_code").await, "that code has another item's history");
+        assert!(!trade.merge("A2", "APPLE", "duplicate").await, "their units differ");
+        trade.check().await;
+
+        // The old code scans, and the old receipt is found and returned.
+        trade.shop.run(r#"{"do":"sell","till":1,"code":"A0","expect":{"due":"20.00"}}"#).await;
+        assert!(trade.owner.page("/receipts?item=B").await.contains("/receipts/S1/1/1"));
+        let receipt = trade.owner.page("/receipts/S1/1/1").await;
+        assert!(between(&receipt, "<main", "</main>").contains("Item 0"), "a receipt stays as it was printed");
+        trade.shop.close().await;
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn no_total_changes_while_items_are_renamed_recoded_merged_and_archived_at_random() {
+    let first_seed = harness::effort::first_seed();
+    for seed in first_seed..first_seed + harness::effort::share(2, 20) {
+        in_system(async {
+            println!("seed {seed}");
+            let mut random = StdRng::seed_from_u64(seed);
+            let mut trade = Trade::open().await;
+            for step in 1..=90 {
+                let till = TillId(random.random_range(1..=2));
+                match random.random_range(0..10) {
+                    0 => trade.set_line(till, random.random()).await,
+                    1..=3 => trade.change_at_random(&mut random, step).await,
+                    _ => trade.sell(till, random.random_range(0..ITEMS)).await,
+                }
+            }
+            trade.check().await;
+            trade.shop.close().await;
+        });
+    }
+}
+
+#[test]
+fn a_new_item_takes_its_cost_and_its_stock_and_is_adjusted_on_its_page() {
+    in_system(async {
+        let (shop, _, owner) = open().await;
+        let item =
+            [("is_new", "true"), ("code", "JAM"), ("name", "Jam"), ("price", "3"), ("vat", "10"), ("unit", "pc")];
+        let stock = [("cost", "1.50"), ("opening", "12"), ("least", "4"), ("supplier", "1")];
+        owner.submit("/catalogue/edit", &[&item[..], &stock].concat()).await;
+        for (reason, quantity, left) in [("damaged", "2", ["10", "15.00"]), ("counted", "7", ["7", "10.50"])] {
+            owner
+                .submit("/stock/adjust?item=JAM", &[("store", "S1"), ("quantity", quantity), ("reason", reason)])
+                .await;
+            let row = &owner.json("/stock?store=S1&format=json").await[0];
+            assert_eq!([&row["quantity"], &row["value"]], left, "{reason}");
+        }
+        shop.close().await;
+    });
+}
+
+#[test]
+fn a_program_puts_a_product_and_the_variants_that_it_leaves_out_are_archived() {
+    in_system(async {
+        let (shop, _, owner) = open().await;
+        let variant = |size: &str| json!({ "code": format!("TEE-{size}"), "price": "9.00", "vat": "22", "variant_options": [format!("Size: {size}")] });
+        for sizes in [&["S", "M", "L"][..], &["S", "M"]] {
+            let variants = Vec::from_iter(sizes.iter().map(|size| variant(size)));
+            owner.send_json(Method::PUT, "/api/v1/products/TEE", &json!({ "name": "Tee", "variants": variants })).await;
+        }
+        let product = owner.json("/api/v1/products/TEE").await;
+        let names = Vec::from_iter(product["variants"].as_array().unwrap().iter().map(|item| &item["name"]));
+        assert_eq!(names, ["Tee, S", "Tee, M"]);
+        assert_eq!(owner.json("/api/v1/products?name=tee").await["products"][0]["code"], "TEE");
+        assert!(owner.page("/catalogue/archive").await.contains("Tee, L"));
+        let thief = json!({ "name": "Vest", "variants": [variant("S")] });
+        assert!(owner.try_send_json(Method::PUT, "/api/v1/products/VEST", &thief).await.is_err());
+        shop.close().await;
+    });
+}
