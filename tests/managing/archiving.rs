@@ -105,3 +105,34 @@ fn an_archived_item_keeps_its_name_its_stock_and_its_code() {
         shop.close().await;
     });
 }
+
+#[test]
+fn promotions_and_prices_follow_a_zone_and_a_group_of_customers_that_are_renamed() {
+    const SALE: &str = r#"{"do":"settle"}
+{"do":"card","number":"2900000000018"}
+{"do":"sell","code":"PASTE","quantity":"2"}
+{"do":"pay","tender":"cash","amount":"200.00","expect":{"receipt.total":"80.00"}}"#;
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        let owner = shop.visitor("admin").await;
+        let address = |kind: &str, name: &str| format!("/promotions/group?of={kind}&name={name}");
+        let targets = [("zones", "Nroth", "North", "S1"), ("customers", "Frends", "Best friends", "2900000000018")];
+        for (kind, name, _, members) in targets {
+            owner.submit(&address(kind, ""), &[("name", name), ("members", members)]).await;
+        }
+        shop.run(
+            r#"{"do":"account","card":"2900000000018","opening":{"points":"0"}}
+{"do":"prices","name":"Local","stores":["Nroth"],"rows":[{"item":"PASTE","price":"80.00"}]}
+{"do":"promotion","id":1,"name":"Pair","stores":["Nroth"],"when":"customers Frends","offer":{"x_for_y":{"count":2,"paid":1}}}"#,
+        )
+        .await;
+        shop.run(SALE).await;
+        for (kind, old, new, members) in targets {
+            owner.submit(&address(kind, old), &[("name", new), ("members", members)]).await;
+        }
+        shop.run(SALE).await;
+        let promotions = owner.page("/api/v1/promotions").await;
+        assert!(promotions.contains("North") && promotions.contains("Best friends"), "{promotions}");
+        shop.close().await;
+    });
+}

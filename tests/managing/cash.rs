@@ -167,3 +167,13 @@ fn a_whole_drawer_that_the_office_has_counted_gains_nothing_when_its_closing_arr
         shop.close().await;
     });
 }
+
+#[test]
+fn a_sale_whose_only_line_was_removed_does_not_stop_the_closing() {
+    sandbox::check(
+        r#"{"do":"open_shift","till":2,"operator":"2","pin":"2222","float":"0"}
+{"do":"sell","code":"MILK"}
+{"do":"void","line":1}
+{"do":"close_shift","counted":"0"}"#,
+    );
+}

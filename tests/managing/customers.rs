@@ -95,6 +95,8 @@ fn a_purchase_belongs_to_the_customer_however_the_phone_is_typed() {
         )
         .await;
         assert_eq!(customer(&owner, "7185550142").await["wallets"][0]["balance"], "68.00");
+        let copy = owner.json("/api/accounts/customers/7185550142/personal-data").await;
+        assert_eq!(copy["records"][0]["elsewhere"]["orders"][0]["order"]["total"], "349.00");
         shop.close().await;
     });
 }

@@ -137,8 +137,12 @@ impl Trade {
         let stock = left.iter().map(|(code, count)| format!("{code} {count} {}", Money::from_minor(count * 400)));
         self.lists("/stock?store=S1&format=json", &["item", "quantity", "value"], stock.collect()).await;
         let sales = taken.iter().map(|(code, sum)| format!("{code} {sum}"));
-        self.lists("/api/v1/reports/sales?by=item&from=2026-06-01&to=2026-06-30", &["code", "net"], sales.collect())
-            .await;
+        self.lists(
+            "/api/v1/reports/sales?by=product&from=2026-06-01&to=2026-06-30",
+            &["product", "net"],
+            sales.collect(),
+        )
+        .await;
 
         let customer = format!("/api/accounts/customers/{CARD}");
         shows(&self.owner, &customer, &format!("\"balance\":\"{}.00\"", self.points)).await;

@@ -38,7 +38,7 @@ fn an_item_that_is_added_at_a_till_without_its_line_reaches_every_till_and_the_i
         sell(&mut shop, 2, SOLD_ONCE, None).await.unwrap();
         sell(&mut shop, 2, ADDED, Some("Flapjack")).await.unwrap();
         shop.run(
-            r#"{"do":"sell","code":"5012345678917"}
+            r#"{"do":"scan","data":"5012345678917"}
 {"do":"pay","tender":"cash","amount":"10.50","expect":{"receipt.total":"10.50"}}
 {"do":"link","between":["till","store"],"up":true}
 {"do":"settle"}"#,

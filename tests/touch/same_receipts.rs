@@ -103,7 +103,7 @@ const AFTER_SALES: &[Scenario] = &[
     Scenario {
         name: "a return",
         by_keys: &[Press("<Esc><F8>11<Enter>"), See("Return of receipt"), Press("<Enter><+>"), See("money go back"), Press("<F12>"), See("00000002 CLOSED")],
-        by_touch: &[Tap(&["Receipts", "Refund or exchange", ".sold button", "Refund in cash", ".side .go"]), See("S1/1-2")],
+        by_touch: &[Tap(&["Receipts", "Refund or exchange", ".sold button", "Refund in cash"]), See("S1/1-2")],
     },
     Scenario {
         name: "an exchange",

@@ -32,6 +32,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use web::idempotency::KeyedRequest;
 
+pub(crate) use self::renames::TargetRename;
 use crate::catalogue;
 use crate::wording::error_message;
 
@@ -312,13 +313,14 @@ impl PromotionBook {
 
     /// Replaces the zones and the groups of customers, at once.
     pub async fn put_groups(&self, who: &str, groups: &TargetGroups) -> Result<(), BookError> {
-        self.change_groups(who, |_| Ok(groups.clone())).await
+        self.change_groups(who, None, |_| Ok(groups.clone())).await
     }
 
     /// Nobody else can change the groups between the reading and the writing.
     pub(crate) async fn change_groups(
         &self,
         who: &str,
+        rename: Option<TargetRename<'_>>,
         change: impl FnOnce(TargetGroups) -> Result<TargetGroups, ValidationError>,
     ) -> Result<(), BookError> {
         let transaction = self.begin().await?;
@@ -327,6 +329,9 @@ impl PromotionBook {
         let groups = change(stored)?;
         groups.check()?;
         let after = members_by_name(&groups);
+        if let Some(rename) = &rename {
+            self.follow_target(&transaction, rename).await?;
+        }
 
         let body = to_body(&groups);
         let redo = program::recovery::datasets::redo(PROMOTIONS, GROUPS_KEY, Some(&body));

@@ -35,7 +35,7 @@ impl Record for CustomerPriceList {
         api_list: "/api/v1/price-lists",
         api_record: "/api/v1/price-lists/{id}",
         group: MenuGroup::Customers,
-        position: 30,
+        position: 40,
         icon: "tag",
         title: "price-lists-title",
         note: "price-lists-note",

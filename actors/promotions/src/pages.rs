@@ -32,6 +32,7 @@ use web::site::Pages;
 use web::table::Cell;
 use web::texts::{Localizer, Texts};
 
+pub(crate) use self::group::TargetKind;
 use crate::book::{BookError, PromotionBook};
 use crate::reports::REPORTS;
 use crate::wording::{error_message, label};

@@ -78,10 +78,14 @@ async fn for_customer(page: &PanelPage, numbers: &[String], may_see_numbers: boo
         return Ok(answer);
     }
 
+    let total = spent.iter().map(|day| day.net).sum::<Money>();
+    let receipts = spent.iter().map(|day| day.receipts).sum::<i64>();
     answer.figures = vec![
-        KeyFigure::new(page.tr("spent-in-year"), page.amount(spent.iter().map(|day| day.net).sum::<Money>())),
-        KeyFigure::new(page.tr("receipts-in-year"), page.l10n.count(spent.iter().map(|day| day.receipts).sum::<i64>())),
+        KeyFigure::new(page.tr("spent-in-year"), page.amount(total)),
+        KeyFigure::new(page.tr("receipts-in-year"), page.l10n.count(receipts)),
     ];
+    let average = (receipts > 0).then(|| domain::rounding::share(total, 1, receipts));
+    answer.figures.extend(average.map(|average| KeyFigure::new(page.tr("spent-on-average"), page.amount(average))));
     let point = |month: NaiveDate| ChartPoint {
         label: page.l10n.short_month(month),
         amount: Some(spent.iter().filter(|day| day.visit.day.with_day(1) == Some(month)).map(|day| day.net).sum()),
@@ -90,7 +94,7 @@ async fn for_customer(page: &PanelPage, numbers: &[String], may_see_numbers: boo
     let points = Vec::from_iter((0..12).map(|months| point(since + Months::new(months))));
     let chart = charts::time_series(&page.l10n, ChartShape::Bars, &points);
     answer.panels.extend(chart.map(|html| Panel {
-        is_aside: true,
+        position: 1,
         title: page.tr("spent-by-month"),
         html,
         ..Panel::default()

@@ -1,9 +1,11 @@
 //! The tables on a receipt's page: its lines, its payments, and what else happened to it.
 
 use domain::money::Money;
+use domain::promotion::CARD_PRICE;
 use domain::quantity::Quantity;
 use domain::receipt::PriceVat;
 use domain::receipt::off::{Deduction, OffBy};
+use domain::word::word_of;
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use program::staff::Staff;
 use trade::receipts::ReceiptAudit;
@@ -41,13 +43,15 @@ fn discount_reasons(l10n: &Localizer, receipt: &Receipt, line: &ReceiptLine) -> 
         let reason = discount_reason(l10n, receipt, line, part);
         if parts.len() == 1 { reason } else { format!("{reason} ({})", l10n.money(part.amount)) }
     };
-    parts.iter().map(describe).collect::<Vec<_>>().join("; ")
+    let why_returned = line.facts.return_reason.map(|reason| l10n.tr(&format!("returned-{}", word_of(&reason))));
+    why_returned.into_iter().chain(parts.iter().map(describe)).collect::<Vec<_>>().join("; ")
 }
 
 fn discount_reason(l10n: &Localizer, receipt: &Receipt, line: &ReceiptLine, part: &Deduction) -> String {
     match part.by {
         OffBy::Points => l10n.tr("off-points"),
         OffBy::Rounding => l10n.tr("off-rounding"),
+        OffBy::Promotion(CARD_PRICE) => l10n.tr("off-customer-price"),
         OffBy::Promotion(id) => {
             let mut considered = receipt.promotions.iter().flat_map(|outcome| &outcome.considered);
             match considered.find(|promotion| promotion.promotion == id) {

@@ -45,6 +45,11 @@ impl Till {
         if matches!(command, TillCommand::ReportX | TillCommand::Count { .. } | TillCommand::CloseShift { .. }) {
             Box::pin(self.till_state.take_salvaged()).await;
         }
+        let is_counting = matches!(command, TillCommand::Count { .. } | TillCommand::CloseShift { .. });
+        if is_counting && self.till_state.receipt().is_some_and(is_emptied) {
+            // The screen shows no sale, and each line was removed by somebody who may do so.
+            Box::pin(self.cancel_as_permitted()).await?;
+        }
         self.accounts.release_interrupted(&mut self.till_state).await?;
         if self.till_state.receipt().is_none() && begins_business(&command) {
             self.till_state.require_current_operator().await?;
@@ -280,6 +285,11 @@ fn is_barred_in_correction(command: &TillCommand) -> bool {
         | Do::Order(_) => true,
         _ => false,
     }
+}
+
+fn is_emptied(receipt: &domain::receipt::OpenReceipt) -> bool {
+    let has_nothing = receipt.live_lines().next().is_none() && receipt.tenders().is_empty();
+    has_nothing && !receipt.lines().is_empty() && receipt.order().is_none()
 }
 
 /// While no receipt is open, these commands begin one or move cash.

@@ -37,10 +37,8 @@ pub async fn with_archived(db: &dyn Executor, codes: &[&str]) -> Result<BTreeMap
 pub async fn successors(db: &dyn Executor) -> Result<Successors, DbErr> {
     let mut merges = BTreeMap::new();
     scan(db, MERGED_ITEMS, |old: String, new: String| drop(merges.insert(old, new))).await?;
-    for dataset in [ITEMS, ARCHIVED_ITEMS] {
-        let in_use = encoded::live_versions(db, dataset, &Vec::from_iter(merges.keys().map(String::as_str))).await?;
-        merges.retain(|old, _| !in_use.contains_key(old));
-    }
+    let on_sale = encoded::live_versions(db, ITEMS, &Vec::from_iter(merges.keys().map(String::as_str))).await?;
+    merges.retain(|old, _| !on_sale.contains_key(old));
     Ok(Successors::new(&merges))
 }
 

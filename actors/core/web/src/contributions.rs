@@ -60,6 +60,7 @@ pub async fn gather(site: &Data<Site>, principal: &Principal, topic: PageTopic) 
                 all.inbox.extend(part.inbox);
                 all.steps.extend(part.steps);
                 all.uses.extend(part.uses);
+                all.personal_data.extend(part.personal_data);
                 all.is_incomplete |= part.is_incomplete;
             }
             Ok(Err(error)) => {

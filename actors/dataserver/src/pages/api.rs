@@ -184,17 +184,17 @@ async fn rename_group(
 #[schemars(inline)]
 struct MergeRequest {
     from: ItemCode,
-    /// If no item has this code, it becomes the item's new one.
+    /// It is the code of the item that stays, or the new code.
     into: ItemCode,
+    #[schemars(with = "String", extend("enum" = ["duplicate", "new_code"]))]
+    kind: MergeKind,
 }
 
 async fn merge_item(
     page: Page<ChangeCatalogue, CatalogueState>,
     _: NoQuery,
-    Json(MergeRequest { from, into }): Json<MergeRequest>,
+    Json(MergeRequest { from, into, kind }): Json<MergeRequest>,
 ) -> JsonResult<PublishSummary> {
-    let is_known = browse::item(&page.reader, &into.0).await.map_err(failed)?.is_some();
-    let kind = if is_known { MergeKind::Duplicate } else { MergeKind::NewCode };
     published(&page, RowEdit::MergeItem(ItemMerge { from, into, kind })).await
 }
 

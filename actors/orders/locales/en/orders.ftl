@@ -19,6 +19,7 @@ inbox-to-refund-advice = These orders have ended, and you still hold money for t
 
 # One order
 order-new = New order
+customer-no-orders = There are no orders.
 order-new-note = The customer pays and collects at a till, which finds the order by its number, name or phone.
 order-place = Save the order
 order-about = Details

@@ -19,6 +19,7 @@ inbox-to-refund-advice = Эти заказы завершены, а деньги
 
 # One order
 order-new = Новый заказ
+customer-no-orders = Заказов нет.
 order-new-note = Покупатель платит и получает товар на кассе: она находит заказ по номеру, имени или телефону.
 order-place = Сохранить заказ
 order-about = Сведения

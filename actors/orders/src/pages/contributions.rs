@@ -4,22 +4,28 @@ use std::rc::Rc;
 
 use domain::customer_order::CustomerOrderSummary;
 use sea_orm::DbErr;
-use web::components::{PageLink, Panel, PanelRow, StatusTone, dotted};
+use serde_json::json;
+use web::address::with_query;
+use web::components::{PageLink, Panel, PanelRow, StatusBadge, StatusTone, dotted};
 use web::contributions::{Contribution, ContributionResult, InboxEntry, PageTopic, SEARCH_HITS_MAX};
 use web::http_error::HttpError;
 
 use super::invoices::paper_address;
 use super::list::tab_address;
-use super::{OrdersPage, address, kind_name};
+use super::{NEW_ORDER, OrdersPage, address, kind_name, status_word};
 use crate::invoices::{self, CustomerInvoice};
 use crate::papers::invoice_title;
 use crate::records::{self, OrderFilter, OrderStage};
-use crate::rights::ViewOrders;
+use crate::rights::{KeepOrders, ViewOrders};
+
+/// A copy of personal data has so many of the newest orders.
+const EXPORTED_MAX: usize = 1_000;
 
 pub(super) async fn contribute(page: OrdersPage, topic: Rc<PageTopic>) -> ContributionResult {
     let answer = match &*topic {
         PageTopic::Search(text) if page.may(ViewOrders) && !text.is_empty() => for_search(&page, text.as_str()).await,
         PageTopic::Customer { numbers, .. } if page.may(ViewOrders) => for_customer(&page, numbers).await,
+        PageTopic::PersonalData { numbers } => personal_data(&page, numbers).await,
         PageTopic::Uses(goods) if page.may(ViewOrders) => waiting_for(&page, goods).await,
         PageTopic::Inbox if page.may(ViewOrders) => for_inbox(&page).await,
         _ => Ok(Contribution::default()),
@@ -28,24 +34,48 @@ pub(super) async fn contribute(page: OrdersPage, topic: Rc<PageTopic>) -> Contri
 }
 
 fn order_row(page: &OrdersPage, order: CustomerOrderSummary) -> PanelRow {
+    let today = page.now_at(order.store.as_str()).date_naive();
     PanelRow {
         icon: "basket",
         title: format!("{} {}", kind_name(&page.l10n, order.kind), order.number),
         href: address(order.id),
         note: dotted(&[&order.customer.name, &page.l10n.day(order.placed_on)]),
+        badge: Some(StatusBadge { text: page.l10n.word(status_word(&order, today)), tone: StatusTone::Info }),
         value: page.amount(order.total),
         ..PanelRow::default()
     }
 }
 
-async fn for_customer(page: &OrdersPage, numbers: &[String]) -> Result<Contribution, DbErr> {
+async fn orders_of(
+    page: &OrdersPage,
+    numbers: &[String],
+    stores: Option<Vec<&str>>,
+    limit: usize,
+) -> Result<Vec<CustomerOrderSummary>, DbErr> {
     let digits = Vec::from_iter(numbers.iter().filter_map(|number| domain::loyalty::phone::digits(number)));
     let customer = Some(digits.iter().map(String::as_str).collect());
-    let filter = OrderFilter { stores: page.principal.stores.only(), customer, ..OrderFilter::default() };
-    let orders = records::list(&page.database.reader, &filter, SEARCH_HITS_MAX).await?;
+    records::list(&page.database.reader, &OrderFilter { stores, customer, ..OrderFilter::default() }, limit).await
+}
+
+async fn for_customer(page: &OrdersPage, numbers: &[String]) -> Result<Contribution, DbErr> {
+    let orders = orders_of(page, numbers, page.principal.stores.only(), SEARCH_HITS_MAX).await?;
     let rows = Vec::from_iter(orders.into_iter().map(|order| order_row(page, order)));
-    let panel = (!rows.is_empty()).then(|| Panel { title: page.tr("menu-orders"), rows, ..Panel::default() });
-    Ok(Contribution::of_panels(Vec::from_iter(panel)))
+    let id = numbers.iter().find(|number| domain::customer::is_id(number)).filter(|_| page.may(KeepOrders));
+    let link = id.map(|id| PageLink::new(page.tr("order-new"), with_query(NEW_ORDER, [("customer", id.as_str())])));
+    let has_content = !rows.is_empty() || link.is_some();
+    let empty = page.tr("customer-no-orders");
+    let panel =
+        Panel { is_aside: true, position: 2, title: page.tr("menu-orders"), link, rows, empty, ..Panel::default() };
+    Ok(Contribution::of_panels(Vec::from_iter(has_content.then_some(panel))))
+}
+
+async fn personal_data(page: &OrdersPage, numbers: &[String]) -> Result<Contribution, DbErr> {
+    let mut orders = Vec::new();
+    for summary in orders_of(page, numbers, None, EXPORTED_MAX).await? {
+        let order = records::get(&page.database.reader, summary.id).await?;
+        orders.push(json!({ "order": summary, "terms": order.map(|order| order.terms) }));
+    }
+    Ok(Contribution { personal_data: [("orders", orders.into())].into(), ..Contribution::default() })
 }
 
 async fn waiting_for(page: &OrdersPage, goods: &web::contributions::ChangingGoods) -> Result<Contribution, DbErr> {

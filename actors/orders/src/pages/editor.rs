@@ -34,6 +34,7 @@ use crate::rights::KeepOrders;
 #[derive(Deserialize)]
 pub(super) struct NewOrderQuery {
     store: String,
+    customer: String,
 }
 
 /// All the forms of an order's page are sent to the same address.
@@ -179,16 +180,17 @@ pub(super) fn change_form(page: &OrdersPage, order: &CustomerOrder) -> Form {
         .hidden("revision", order.revision.to_string())
 }
 
-fn draw(page: &OrdersPage, store: &str, flash: Flash) -> HttpResult {
+fn draw(page: &OrdersPage, store: &str, customer: &str, flash: Flash) -> HttpResult {
     let form = Form::post("", NEW_ORDER, vec![button("place", page.tr("order-place"))]);
     let mut section = Section::new(page.tr("order-new")).note(page.tr("order-new-note"));
-    section.forms.push(form.fields(fields(page, store)));
+    let filled = |field: Field| if field.name == "customer" { field.with(customer) } else { field };
+    section.forms.push(form.fields(fields(page, store).into_iter().map(filled).collect()));
     let layout = PageLayout { flash, sections: vec![section], ..PageLayout::default() };
     page.render_sheet(&page.tr("order-new"), ORDERS, &layout)
 }
 
 pub(super) async fn new_page(page: Page<KeepOrders, OrderBook>, query: Query<Lenient<NewOrderQuery>>) -> HttpResult {
-    draw(&page.erase_right(), &query.store, Flash::default())
+    draw(&page.erase_right(), &query.store, &query.customer, Flash::default())
 }
 
 pub(super) async fn place(
@@ -198,7 +200,7 @@ pub(super) async fn place(
     let page = &page.erase_right();
     match save(page, &form).await {
         Ok(order) => Ok(redirect(&format!("{}?done=place", address(order.id)))),
-        Err(error) => draw(page, &form.store, Flash::refused(refusal(page, error), form.pairs.clone())),
+        Err(error) => draw(page, &form.store, "", Flash::refused(refusal(page, error), form.pairs.clone())),
     }
 }
 

@@ -199,7 +199,7 @@ field-value = Value of a card
 field-wallet = Wallet
 
 ## Customers
-customers-title = Customer accounts
+customers-title = Customers
 customers-newest = The newest customers
 customers-found = Found
 customers-none = No customers found.
@@ -215,6 +215,7 @@ figure-suspense = Unmatched payments
 
 ## A customer
 customer-title = Customer { $number }
+customer-contact = Name and contacts
 customer-number = customer { $number }
 customer-open = Go to customer { $number }
 fact-state = State

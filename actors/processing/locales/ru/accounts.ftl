@@ -199,7 +199,7 @@ field-value = Номинал карты
 field-wallet = Счёт
 
 ## Покупатели
-customers-title = Счета покупателей
+customers-title = Покупатели
 customers-newest = Новые покупатели
 customers-found = Найдено
 customers-none = Покупатели не найдены.
@@ -215,6 +215,7 @@ figure-suspense = Невыясненные платежи
 
 ## Покупатель
 customer-title = Покупатель { $number }
+customer-contact = Имя и контакты
 customer-number = покупатель { $number }
 customer-open = К покупателю { $number }
 fact-state = Состояние

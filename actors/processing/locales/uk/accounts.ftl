@@ -199,7 +199,7 @@ field-value = Номінал картки
 field-wallet = Рахунок
 
 ## Покупці
-customers-title = Рахунки покупців
+customers-title = Покупці
 customers-newest = Нові покупці
 customers-found = Знайдено
 customers-none = Покупців не знайдено.
@@ -215,6 +215,7 @@ figure-suspense = Нез’ясовані платежі
 
 ## Покупець
 customer-title = Покупець { $number }
+customer-contact = Ім’я та контакти
 customer-number = покупець { $number }
 customer-open = До покупця { $number }
 fact-state = Стан

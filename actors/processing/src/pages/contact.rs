@@ -4,7 +4,6 @@ use domain::customer::Contact;
 use messages::v1::business::Directory;
 use serde::Deserialize;
 use web::forms::{Field, FieldKind, FormData, choice, lenient};
-use web::page_layout::Section;
 use web::texts::Localizer;
 
 use super::field;
@@ -56,9 +55,9 @@ pub(super) fn read(sent: &FormData) -> Contact {
     Contact { phones, email, company, address, note, wants_offers: wants_offers == "true", price_list }
 }
 
-/// Lists what is known, without rows that would say "none".
-pub(super) fn add_facts(section: &mut Section, l10n: &Localizer, notation: Notation, customer: &Customer) {
-    let Some(contact) = &customer.contact else { return };
+/// Lists what is known by the keys of its labels, without rows that would say "none".
+pub(super) fn facts(l10n: &Localizer, notation: Notation, customer: &Customer) -> Vec<(&'static str, String)> {
+    let Some(contact) = &customer.contact else { return Vec::new() };
     let phones = Vec::from_iter(contact.phones.iter().map(|number| notation.number(number))).join(", ");
     let facts = [
         ("field-phone", phones),
@@ -68,5 +67,5 @@ pub(super) fn add_facts(section: &mut Section, l10n: &Localizer, notation: Notat
         ("column-note", contact.note.clone()),
         ("column-wants-offers", l10n.word(if contact.wants_offers { "yes" } else { "no" })),
     ];
-    section.facts.extend(facts.into_iter().filter(|(_, value)| !value.is_empty()).map(|(key, it)| (l10n.tr(key), it)));
+    facts.into_iter().filter(|(_, value)| !value.is_empty()).collect()
 }

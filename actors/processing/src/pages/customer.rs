@@ -6,7 +6,7 @@ use messages::v1::business::Directory;
 use serde::Deserialize;
 use serde_json::Value;
 use web::body::FormBody;
-use web::components::KeyFigure;
+use web::components::{KeyFigure, PageLink, Panel, PanelRow, dotted};
 use web::contributions::{PageTopic, gather};
 use web::forms::lenient::Lenient;
 use web::http_error::{HttpError, HttpResult};
@@ -23,7 +23,9 @@ use super::{
 };
 use crate::desk::notation::Notation;
 use crate::desk::tables::{self, StoreNames, numbered};
-use crate::desk::words::{BadMoment, MONEY_ASSET, moment, operation_of, shown_birthday, wallet_of_key, wallet_word};
+use crate::desk::words::{
+    BadMoment, MONEY_ASSET, date_of, moment, operation_of, shown_birthday, wallet_of_key, wallet_word,
+};
 use crate::machine::customer::Customer;
 use crate::machine::root::views::WalletNow;
 use crate::rights::ChangeAccounts;
@@ -58,7 +60,9 @@ async fn load_view<R>(page: &Page<R, AccountsState>, owner: &str) -> Result<Cust
     let view = query_root(page, move |root, now| {
         let customer = root.customer(owner)?.clone();
         let merges = root.merges().zip(1..).filter(|(merge, _)| merge.into == owner || merge.from == owner);
-        let merges = merges.map(|(merge, number)| (number, merge.clone())).collect();
+        let merges = Vec::from_iter(merges.map(|(merge, number)| (number, merge.clone())));
+        let merged = merges.iter().flat_map(|(_, merge)| [merge.from, merge.into]).filter_map(|it| root.customer(it));
+        let merged_names = merged.map(|other| (other.owner, other.name.clone())).collect();
         let email = customer.contact.as_ref().map_or("", |contact| &contact.email);
         let twins = root.with_email(email).filter(|twin| twin.owner != owner).take(TWINS_SHOWN).cloned().collect();
         Some(CustomerView {
@@ -66,6 +70,7 @@ async fn load_view<R>(page: &Page<R, AccountsState>, owner: &str) -> Result<Cust
             customer,
             wallets: root.wallets_now(owner, now.moment.day),
             merges,
+            merged_names,
             names: StoreNames::of(root),
             notation,
         })
@@ -93,11 +98,7 @@ async fn draw<R>(page: &Page<R, AccountsState>, owner: &str, query: &CustomerQue
     let path = customer_path(view.customer.owner);
     let may_change = page.may(ChangeAccounts) && !view.customer.erased;
     let tier = (page.tier)(view.customer.clone()).await.map_err(HttpError::internal)?;
-    let mut sections = vec![facts(l10n, &page.site.directory(), &view, tier.as_ref())];
-    if may_change && view.customer.forward.is_none() {
-        sections[0].forms.push(changes::details_form(l10n, &page.site.directory(), &view.customer, &path));
-        sections[0].forms.extend(view.twins.iter().filter_map(|twin| changes::twin_form(l10n, twin, &path)));
-    }
+    let mut sections = Vec::new();
     add_account_sections(&mut sections, l10n, &view, &path, may_change);
 
     if let Some(wallet) = chosen_wallet(&view, query) {
@@ -138,11 +139,23 @@ async fn draw<R>(page: &Page<R, AccountsState>, owner: &str, query: &CustomerQue
     if may_change {
         sections.push(personal::section(l10n, &path));
     }
-    let figures = view.wallets.iter().map(|wallet| balance_figure(page, wallet)).collect();
+    // The accounts stay out of sight, unless the visitor is at work in them.
+    let is_at_work = flash.refusal.is_some() || !query.done.is_empty() || !query.wallet.is_empty();
+    sections.iter_mut().for_each(|section| section.is_folded |= !is_at_work);
+    if may_change && view.customer.forward.is_none() {
+        let mut details = Section::new(l10n.tr("customer-contact"));
+        details.forms.push(changes::details_form(l10n, &page.site.directory(), &view.customer, &path));
+        details.forms.extend(view.twins.iter().filter_map(|twin| changes::twin_form(l10n, twin, &path)));
+        sections.insert(0, details);
+    }
+
+    let spendable = view.wallets.iter().filter(|_| !view.customer.erased);
+    let figures = spendable.map(|wallet| balance_figure(page, wallet)).collect();
+    let panels = vec![facts(l10n, &page.site.directory(), &view, tier.as_ref())];
     let numbers = view.customer.numbers().cloned().collect();
     let others =
         gather(&page.site, &page.principal, PageTopic::Customer { numbers, may_see_numbers: may_change }).await;
-    let layout = PageLayout { flash, tab: PATH, figures, sections, ..PageLayout::default() };
+    let layout = PageLayout { flash, tab: PATH, figures, panels, sections, ..PageLayout::default() };
     render(page, &customer_title(l10n, &view.customer), layout.joined(others))
 }
 
@@ -208,7 +221,7 @@ fn tier_text(l10n: &Localizer, now: &TierNow) -> String {
     text
 }
 
-fn facts(l10n: &Localizer, directory: &Directory, view: &CustomerView, tier: Option<&TierNow>) -> Section {
+fn facts(l10n: &Localizer, directory: &Directory, view: &CustomerView, tier: Option<&TierNow>) -> Panel {
     let customer = &view.customer;
     let non_empty = |text: &str| Some(text.to_owned()).filter(|text| !text.is_empty());
     let home = (customer.home != 0).then(|| directory.store_name(&view.names.name(l10n, customer.home)).to_owned());
@@ -217,22 +230,26 @@ fn facts(l10n: &Localizer, directory: &Directory, view: &CustomerView, tier: Opt
 
     let price_list = customer.contact.as_ref().and_then(|contact| directory.price_list_in_use(&contact.price_list));
 
-    let mut section = Section::new(numbered(l10n, "customer-title", customer.owner));
+    let is_open = !(customer.blocked || customer.closed || customer.erased || customer.provisional);
     let facts = [
-        ("fact-state", Some(tables::state_text(l10n, customer))),
+        ("fact-state", (!is_open).then(|| tables::state_text(l10n, customer))),
         ("fact-tier", tier),
         ("column-price-list", price_list.map(str::to_owned)),
         ("fact-brought-by", brought_by),
         ("fact-birthday", customer.birthday.map(|born| shown_birthday(l10n, born))),
-        ("fact-home", home),
+        ("fact-home", home.filter(|_| directory.stores.len() > 1)),
         ("fact-tax-certificate", customer.tax_certificate.clone()),
     ];
-    contact::add_facts(&mut section, l10n, view.notation, customer);
-    section.facts.extend(facts.into_iter().filter_map(|(key, value)| Some((l10n.tr(key), value?))));
-    if let Some(into) = customer.forward {
-        section.links.push((numbered(l10n, "customer-open", into), customer_path(into)));
+    let facts = facts.into_iter().filter_map(|(key, value)| Some((key, value?)));
+    let all = contact::facts(l10n, view.notation, customer).into_iter().chain(facts);
+    let row = |(key, value)| PanelRow { title: value, note: l10n.tr(key), ..PanelRow::default() };
+    Panel {
+        is_aside: true,
+        title: numbered(l10n, "customer-title", customer.owner),
+        link: customer.forward.map(|into| PageLink::new(numbered(l10n, "customer-open", into), customer_path(into))),
+        rows: all.map(row).collect(),
+        ..Panel::default()
     }
-    section
 }
 
 fn merges(l10n: &Localizer, view: &CustomerView, path: &str, may_change: bool) -> Section {
@@ -242,7 +259,9 @@ fn merges(l10n: &Localizer, view: &CustomerView, path: &str, may_change: bool) -
         let text =
             l10n.tr_with(key, [("from", merge.from.to_string().into()), ("into", merge.into.to_string().into())]);
         let other = if merge.from == view.customer.owner { merge.into } else { merge.from };
-        section.links.push((text, customer_path(other)));
+        let name = view.merged_names.get(&other).map_or("", String::as_str);
+        let day = date_of(merge.day).map(|day| l10n.day(day)).unwrap_or_default();
+        section.links.push((dotted(&[name, &day, &text]), customer_path(other)));
         if may_change && !merge.undone && merge.into == view.customer.owner {
             section.forms.push(changes::unmerge_form(l10n, *number, merge.from, path));
         }

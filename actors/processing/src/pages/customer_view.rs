@@ -1,5 +1,7 @@
 //! The data from which the sections and forms of a customer's page are drawn.
 
+use std::collections::BTreeMap;
+
 use web::forms::Field;
 use web::texts::Localizer;
 
@@ -15,6 +17,8 @@ pub(super) struct CustomerView {
     pub(super) customer: Customer,
     pub(super) wallets: Vec<WalletNow>,
     pub(super) merges: Vec<(u64, Merge)>,
+    /// It has the names of those in the merges, by their owner numbers.
+    pub(super) merged_names: BTreeMap<u64, String>,
     /// These have the same mail address.
     pub(super) twins: Vec<Customer>,
     pub(super) names: StoreNames,

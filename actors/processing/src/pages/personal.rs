@@ -9,6 +9,7 @@ use db::trail::{LOG_ONLY, Redo};
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::{Value, json};
+use web::contributions::{PageTopic, gather};
 use web::forms::{Form, button};
 use web::http_error::{HttpError, HttpResult, ProblemBody};
 use web::page::Page;
@@ -97,7 +98,13 @@ async fn copy_of(page: &PersonalDataPage, owner: u64) -> HttpResult {
 
         let changes = personal_data::changes(&page.log.reader, record.owner).await.map_err(HttpError::internal)?;
         let wallets = wallets(page, record.owner).await?;
+        let topic = PageTopic::PersonalData { numbers: record.numbers().cloned().collect() };
+        let others = gather(&page.site, &page.principal, topic).await;
+        if others.is_incomplete {
+            return Err(HttpError::internal("a part of the personal data could not be read"));
+        }
         copies.push(json!({
+            "elsewhere": others.personal_data,
             "customer": record.owner, "name": record.name, "contact": record.contact, "birthday": record.birthday.map(birthday_text),
             "tax_certificate": record.tax_certificate, "tier": record.tier, "referred_by": record.referred_by,
             "state": tables::state_text(&english(), &record), "cards": cards, "wallets": wallets, "changes": changes,

@@ -1,10 +1,11 @@
-//! Makes promotions and price documents follow a group that is renamed, or an item that is merged.
+//! Makes promotions and price documents follow a group or a zone that is renamed, or an item that is merged.
 
 use std::collections::BTreeSet;
 
 use domain::item::merge::{GoodsChange, ItemMerge, MergeKind};
-use domain::prices::PriceDocument;
+use domain::prices::{ItemPrices, PriceDocument};
 use domain::promotion::Promotion;
+use domain::validation::ValidationError;
 use link::datasets;
 use messages::codec::to_body;
 use messages::v1::promotions::{PRICES, PROMOTIONS};
@@ -12,6 +13,7 @@ use sea_orm::DatabaseTransaction;
 
 use super::{BookEntry, BookError, BookRecord, PromotionBook, read, storage};
 use crate::catalogue;
+use crate::pages::TargetKind;
 
 /// Tills go on knowing an item's old code, since they reprice the returns of earlier sales.
 #[derive(Clone, Copy, PartialEq)]
@@ -44,7 +46,65 @@ fn following(promotion: &Promotion, change: &GoodsChange, copy: PromotionCopy) -
     Some(changed).filter(|changed| changed != promotion)
 }
 
+/// A zone or a group of customers gets another name.
+pub(crate) struct TargetRename<'a> {
+    pub(crate) kind: TargetKind,
+    pub(crate) old: &'a str,
+    pub(crate) new: &'a str,
+}
+
+impl TargetRename<'_> {
+    /// Returns whether the places have named the zone.
+    fn follow_places(&self, places: &mut BTreeSet<String>) -> bool {
+        let names_it = self.kind == TargetKind::Zones && places.remove(self.old);
+        places.extend(names_it.then(|| self.new.to_owned()));
+        names_it
+    }
+
+    fn follow_prices(&self, prices: &mut ItemPrices) -> bool {
+        let own = prices.entries.iter_mut().map(|entry| self.follow_places(&mut entry.stores));
+        let of_lists = prices.lists.values_mut().map(|list| self.follow_prices(list));
+        own.chain(of_lists).filter(|names_it| *names_it).count() > 0
+    }
+
+    fn following(&self, promotion: &Promotion) -> Result<Option<Promotion>, ValidationError> {
+        let mut changed = promotion.clone();
+        self.follow_places(&mut changed.stores);
+        if let Some(when) = changed.when.as_mut().filter(|_| self.kind == TargetKind::Customers) {
+            *when = when.with_renamed("customers", self.old, self.new)?;
+        }
+        Ok(Some(changed).filter(|changed| changed != promotion))
+    }
+}
+
 impl PromotionBook {
+    pub(super) async fn follow_target(
+        &self,
+        transaction: &DatabaseTransaction,
+        rename: &TargetRename<'_>,
+    ) -> Result<(), BookError> {
+        let mut promotions = Vec::new();
+        for promotion in catalogue::rules(transaction).await?.promotions {
+            promotions.extend(rename.following(&promotion)?.map(|it| (it.id.to_string(), to_body(&it))));
+        }
+        self.rewrite(transaction, |record| rename.following(record).ok().flatten()).await?;
+        datasets::put(transaction, PROMOTIONS, promotions).await?;
+
+        let rezoned = |document: &PriceDocument| {
+            let mut document = document.clone();
+            rename.follow_places(&mut document.stores).then_some(document)
+        };
+        self.rewrite(transaction, rezoned).await?;
+        let mut prices = Vec::new();
+        let collect = |item, mut row: ItemPrices| {
+            if rename.follow_prices(&mut row) {
+                prices.push((item, to_body(&row)));
+            }
+        };
+        datasets::read::scan(transaction, PRICES, collect).await?;
+        Ok(datasets::put(transaction, PRICES, prices).await.map(drop)?)
+    }
+
     pub(crate) async fn follow_goods(&self, change: &GoodsChange) -> Result<(), BookError> {
         let transaction = self.begin().await?;
         self.rewrite(&transaction, |record| following(record, change, PromotionCopy::Record)).await?;

@@ -1,4 +1,4 @@
-//! Edits one zone or one group of customers. Its name stays, because published promotions refer to it.
+//! Edits one zone or one group of customers.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,6 +18,7 @@ use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, Section, redirect};
 
 use super::{EditorPage, GROUP, GROUPS, refusal, render, typed};
+use crate::book::TargetRename;
 use crate::catalogue;
 use crate::wording::label;
 
@@ -25,7 +26,7 @@ pub(super) type NamedGroups = BTreeMap<String, BTreeSet<String>>;
 
 #[derive(Clone, Copy, PartialEq, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum TargetKind {
+pub(crate) enum TargetKind {
     Customers,
     #[serde(other)]
     Zones,
@@ -88,7 +89,7 @@ async fn read_form(page: &EditorPage, query: &TargetGroupQuery) -> Result<Form, 
     let kind = query.of.name();
     let source = if query.of == TargetKind::Zones { STORE_OPTIONS } else { CUSTOMER_OPTIONS };
     let fields = vec![
-        Field::new("name", label(&page.l10n, "name"), FieldKind::Text).fixed(members.is_some()),
+        Field::new("name", label(&page.l10n, "name"), FieldKind::Text),
         Field::new("members", page.tr(&format!("target-{kind}-members")), FieldKind::Texts).picks(source, '\n'),
     ];
     let form = Form::post("", query.of.address(&query.name), buttons).note(page.tr(&format!("target-{kind}-about")));
@@ -115,6 +116,13 @@ pub(super) struct TargetGroupForm {
     members: String,
 }
 
+impl TargetGroupForm {
+    /// A program may leave the name out.
+    fn name<'a>(&'a self, query: &'a TargetGroupQuery) -> &'a str {
+        if self.name.is_empty() { &query.name } else { &self.name }
+    }
+}
+
 #[derive(Clone, Copy, PartialEq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum TargetGroupAction {
@@ -132,7 +140,10 @@ pub(super) async fn save(
     if let Some(stale) = form.stale(&page.l10n, &sent.pairs) {
         return render_form(&page, &query, form, stale);
     }
-    match page.change_groups(&page.principal.name, |all| edited(&page, &query, &sent, all)).await {
+    let is_renamed =
+        sent.action == TargetGroupAction::Save && !query.name.is_empty() && sent.name(&query) != query.name;
+    let rename = is_renamed.then(|| TargetRename { kind: query.of, old: &query.name, new: sent.name(&query) });
+    match page.change_groups(&page.principal.name, rename, |all| edited(&page, &query, &sent, all)).await {
         Ok(()) => Ok(redirect(&format!("{GROUPS}?done=publish"))),
         Err(error) => render_form(&page, &query, form, Flash::refused(refusal(&page.l10n, error), sent.pairs)),
     }
@@ -147,10 +158,10 @@ fn edited(
     let groups = query.of.groups_in(&mut all);
     let earlier = groups.remove(&query.name).unwrap_or_default();
     if sent.action == TargetGroupAction::Save {
-        let name = if query.name.is_empty() { sent.name.as_str() } else { &query.name };
+        let name = sent.name(query);
         let directory = page.directory();
         // Lists of places have these signs between their entries.
-        if groups.contains_key(name) || directory.stores.contains_key(name) || name.contains([',', ';', ':']) {
+        if groups.contains_key(name) || directory.stores.contains_key(name) || name.contains([',', ';', ':', '"']) {
             return Err(validation_error!("name", "bad-target-name"));
         }
         let member = |typed: &str| match query.of {

@@ -106,11 +106,17 @@ fn a_delivery_is_typed_with_suggestions_and_scanned_by_the_camera() {
         browser.go(&format!("{}/stock/document?id={id}", admin.at)).await;
         browser.key_in("[name=name]", "admin").await;
         browser.key_in("[name=password]", &format!("{PASSWORD}\n")).await;
-        browser.key_in("tbody tr:first-child [name='lines.item']", "toothp").await;
+        browser.key_in("[name=add]", "toothp").await;
         browser.holds("document.querySelector('#suggestions [role=option] small')?.textContent == 'PASTE'").await;
-        browser.key_in("tbody tr:first-child [name='lines.item']", &format!("aste\n3\n{BREAD}\n{BREAD}\n")).await;
-        browser.click("button[value=save]").await;
-        browser.holds("document.querySelector('td small')?.textContent == 'Toothpaste'").await;
+        browser.key_in("[name=add]", "\n").await;
+        browser.holds("document.activeElement.name == 'lines.quantity'").await;
+        browser.retype("[name='lines.quantity']", "3\n").await;
+        // A scanner does not wait for the page.
+        browser.key_in("[name=add]", &format!("{BREAD}\n{BREAD}\n{MILK}\n")).await;
+        let quantities = "[...document.querySelectorAll('[name=\"lines.quantity\"]')].map((it) => it.value).join()";
+        browser.holds(&format!("{quantities} == '3,2,1'")).await;
+        browser.click("tbody tr:last-child [name=remove]").await;
+        browser.holds(&format!("{quantities} == '3,2'")).await;
 
         // The camera shows a grey, blurred and slanted label, whose bars are drawn by another library.
         let bars = barcoders::sym::ean13::EAN13::new(&MILK[..12]).expect("a barcode").encode();

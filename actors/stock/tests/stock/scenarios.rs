@@ -87,7 +87,7 @@ fn a_short_and_damaged_delivery_has_its_report_and_counts_against_the_supplier()
             rows(&admin, "/stock/reports?report=suppliers").await,
             ["Dairy & <Sons>,1,1,100,3,2,95,4750.00,0.00,100,97,0.00"]
         );
-        assert_eq!(rows(&admin, "/stock/documents?state=open").await, [""; 0]);
+        assert_eq!(rows(&admin, "/stock/documents?state=open").await.len(), 1, "the rest of the order follows");
         shop.close().await;
     });
 }

@@ -57,6 +57,13 @@ impl Condition {
     }
 
     /// The conditions that must all hold; this one alone if it is not joined by `and`.
+    /// Returns it with `new` in place of `old` among the arguments of the checks called `check`.
+    pub fn with_renamed(&self, check: &str, old: &str, new: &str) -> Result<Condition, ValidationError> {
+        let mut node = self.0.clone();
+        node.rename(check, old, new);
+        Condition::read(&node.to_string())
+    }
+
     pub fn parts(&self) -> Vec<Condition> {
         match &self.0 {
             ConditionNode::All(nodes) => nodes.iter().cloned().map(Condition).collect(),
@@ -114,6 +121,20 @@ impl UnmetCondition<'_> {
 }
 
 impl ConditionNode {
+    /// It changes only the text, and not the predicate.
+    fn rename(&mut self, check: &str, old: &str, new: &str) {
+        match self {
+            ConditionNode::Check { word, arguments, .. } if *word == check => {
+                arguments.iter_mut().filter(|name| *name == old).for_each(|name| new.clone_into(name));
+            }
+            ConditionNode::Check { .. } => {}
+            ConditionNode::Not(node) => node.rename(check, old, new),
+            ConditionNode::All(nodes) | ConditionNode::Any(nodes) => {
+                nodes.iter_mut().for_each(|node| node.rename(check, old, new));
+            }
+        }
+    }
+
     fn visit<'a>(&'a self, visitor: &mut impl FnMut(&'a ConditionNode)) {
         match self {
             ConditionNode::Check { .. } => visitor(self),

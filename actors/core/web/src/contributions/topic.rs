@@ -53,6 +53,10 @@ pub enum PageTopic {
         /// Otherwise the numbers must not stand on the page, not even in a link.
         may_see_numbers: bool,
     },
+    /// A customer with these numbers gets a copy of all that is kept about them, whatever else the visitor may see.
+    PersonalData {
+        numbers: Vec<String>,
+    },
 }
 
 /// It is something that refers to goods, or holds some of them.
@@ -155,6 +159,8 @@ pub struct Contribution {
     pub inbox: Vec<InboxEntry>,
     pub steps: Vec<ChecklistStep>,
     pub uses: Vec<GoodsUse>,
+    /// It answers [`PageTopic::PersonalData`], by the names that the copy gives its parts.
+    pub personal_data: BTreeMap<&'static str, serde_json::Value>,
     /// A feature failed or was too slow. The page must say so, because "nothing" would be untrue.
     pub is_incomplete: bool,
 }

@@ -49,7 +49,8 @@ fn a_foreign_renderer_draws_our_labels_and_a_foreign_reader_scans_them() {
             settings.with("width_mm", measures[0]).with("height_mm", measures[1]).press(&admin, "add").await.unwrap();
             for kind in ["barcode", "shelf"] {
                 let page = from_delivery.press(&admin, "list_labels").await.unwrap();
-                let newest = between(&page, "<select name=\"printer\"", "</select>").rsplit("value=\"").next().unwrap();
+                let printers = between(&page, "<select name=\"printer\"", "value=\"sheet:");
+                let newest = printers.rsplit("value=\"").next().unwrap();
                 let id = newest.split('"').next().unwrap();
                 FilledForm::on(&page, PRINT)
                     .with("printer", id)
