@@ -16,6 +16,7 @@ use domain::item::variant::{VARIANTS_MAX, sort_variants};
 use domain::quantity::Unit;
 use domain::receipt::PriceVat;
 use domain::search::{SearchText, fold};
+use domain::stock::document::{StockDocument, StockDocumentKind};
 use domain::tax::Tax;
 use domain::text::name_form;
 use domain::vat::VatRate;
@@ -163,6 +164,22 @@ pub(crate) async fn deposits(db: &dyn Executor) -> Result<BTreeSet<String>, DbEr
 /// An item that is not in the catalogue is counted in pieces.
 pub(crate) async fn unit_of(db: &dyn Executor, code: &str) -> Result<Unit, DbErr> {
     Ok(with_archived(db, &[code]).await?.get(code).map(|item| item.unit).unwrap_or_default())
+}
+
+/// Returns a supplier's draft with the rates that posting will give its lines.
+pub(crate) async fn with_purchase_rates(db: &dyn Executor, draft: &StockDocument) -> Result<StockDocument, DbErr> {
+    let mut rated = draft.clone();
+    if !draft.kind.has_supplier() || draft.kind == StockDocumentKind::LandedCost {
+        return Ok(rated);
+    }
+    let unrated = draft.lines.iter().filter(|line| line.vat.is_none());
+    let items = items(db, unrated.map(|line| line.item.as_str()).collect()).await?;
+    let rules = program::taxes::read_tax_rules(db, Some(&draft.store)).await?;
+    let country = program::directory::read_business(db).await?.country();
+    for line in &mut rated.lines {
+        line.vat = line.vat.or(items.get(&line.item).map(|item| purchase_rate(item, &rules, country)));
+    }
+    Ok(rated)
 }
 
 /// The rate of a supplier's line that names none. Of the taxes that a till adds, goods for resale are bought with only

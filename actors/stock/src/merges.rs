@@ -43,7 +43,7 @@ pub(crate) fn current_code_sql(code: &str) -> String {
 pub(crate) async fn index_successors(transaction: &DatabaseTransaction) -> Result<(), DbErr> {
     db::sql("UPDATE stock_item SET successor = NULL WHERE successor IS NOT NULL", []).execute(transaction).await?;
     let successors = program::items::successors(transaction).await?;
-    let rows = successors.iter().flat_map(|(old, current)| values!["", "", "", "", old, current]);
+    let rows = successors.iter().flat_map(|(old, current)| values![old, "", "", "", "", current]);
     bulk::write(transaction, &SUCCESSOR, rows.collect()).await
 }
 

@@ -154,8 +154,11 @@ pub(super) async fn html(context: &StockContext, draft: &ComparedDocument<'_>) -
 }
 
 /// Returns the totals of a draft's saved lines, each with the name of its column.
-pub(super) fn figures(context: &StockContext, draft: &ComparedDocument) -> Vec<(&'static str, String)> {
-    let document = draft.document;
+pub(super) async fn figures(
+    context: &StockContext,
+    draft: &ComparedDocument<'_>,
+) -> Result<Vec<(&'static str, String)>, StockError> {
+    let document = &crate::catalogue::with_purchase_rates(context.db(), draft.document).await?;
     let amount = |amount: Money| context.page.amount(amount);
     if document.kind.has_supplier() && !document.lines.is_empty() && context.sees_costs() {
         let net = document.amount();
@@ -164,10 +167,10 @@ pub(super) fn figures(context: &StockContext, draft: &ComparedDocument) -> Vec<(
         if let Some(total) = document.invoice_total {
             figures.extend([("invoice_total", amount(total)), ("difference", amount(gross - total))]);
         }
-        return figures;
+        return Ok(figures);
     }
     if document.kind != StockDocumentKind::Count || draft.review.items.is_empty() {
-        return Vec::new();
+        return Ok(Vec::new());
     }
 
     let differing = || draft.review.items.values().filter(|item| !item.change.is_zero());
@@ -181,5 +184,5 @@ pub(super) fn figures(context: &StockContext, draft: &ComparedDocument) -> Vec<(
             ("value_change", amount(total)),
         ]);
     }
-    figures
+    Ok(figures)
 }

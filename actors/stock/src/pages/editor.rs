@@ -337,7 +337,7 @@ pub(super) async fn form_html(
     let add = refused.map_or("", |form| form.add.as_str());
     let add_error = context.errors().into_iter().find(|invalid| invalid.field == adding::FIELD);
     let kind = word_of(&draft.kind).replace('_', "-");
-    let figures = draft_notices::figures(context, compared).into_iter();
+    let figures = draft_notices::figures(context, compared).await?.into_iter();
     let items =
         crate::catalogue::items(context.db(), page.views.iter().map(|view| view.line.item.as_str()).collect()).await?;
     let template = EditorTemplate {

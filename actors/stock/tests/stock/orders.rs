@@ -188,6 +188,7 @@ fn a_reversed_delivery_takes_its_price_along() {
             .await
             .unwrap();
         assert_eq!(cells(&admin, &format!("/stock/document?id={id}"), &["item", "price"]).await, ["MILK 5.00"]);
+        assert!(admin.page(&format!("/stock/document?id={id}")).await.contains("5.50"), "the check has the item's VAT");
         shop.close().await;
     });
 }
