@@ -52,7 +52,7 @@ fn a_new_demo_is_british_and_goes_on_so() {
         assert!(ended.status.success() && said.contains("The head office agrees"), "{said}");
     }
     let mut report = std::process::Command::new(sandbox::program::binary("hq-node"));
-    report.args(["report", "sales", "--by", "product", "--format", "csv", "--data"]);
+    report.args(["report", "stock_margin", "--format", "csv", "--data"]);
     let sales = report.arg(folder.path().join("openstore-demo-general")).output().unwrap();
     let sales = String::from_utf8_lossy(&sales.stdout);
     assert!(sales.contains("Mature Cheddar") && !sales.contains("Kefir"), "{sales}");

@@ -182,7 +182,7 @@ fn a_duplicate_hands_over_its_stock_its_sales_and_what_a_till_sells_of_it_later(
         trade.check().await;
 
         // The old code scans, and the old receipt is found and returned.
-        trade.shop.run(r#"{"do":"sell","till":1,"code":"A0","expect":{"due":"20.00"}}"#).await;
+        trade.shop.run(r#"{"do":"scan","till":1,"data":"A0","expect":{"due":"20.00"}}"#).await;
         assert!(trade.owner.page("/receipts?item=B").await.contains("/receipts/S1/1/1"));
         let receipt = trade.owner.page("/receipts/S1/1/1").await;
         assert!(between(&receipt, "<main", "</main>").contains("Item 0"), "a receipt stays as it was printed");

@@ -21,6 +21,7 @@ enum Step {
     Type(&'static str, &'static str),
 }
 
+const SETTINGS: Step = Click(".side-foot > li > a");
 const SELLERS: &[Role] = &[HqAdmin, HqAnalyst, StoreAdmin];
 const EVERYBODY: &[Role] = &[HqAdmin, HqAnalyst, StoreAdmin, Operator];
 
@@ -52,7 +53,12 @@ const TASKS: [(&[Role], &[Step], &str); 9] = [
     // Who changed a price.
     (
         SELLERS,
-        &[Click("nav a[href='/nodes']"), Click("nav a[href='/changes']"), Type("[name=text]", "Chocolate\u{e007}")],
+        &[
+            SETTINGS,
+            Click("nav a[href='/nodes']"),
+            Click("nav a[href='/changes']"),
+            Type("[name=text]", "Chocolate\u{e007}"),
+        ],
         "editor .*?119.99 → 125.00",
     ),
     // Stock.
@@ -68,13 +74,13 @@ const TASKS: [(&[Role], &[Step], &str); 9] = [
     // Why an actor restarted, and who did it.
     (
         EVERYBODY,
-        &[Click("nav a[href='/nodes']"), Click("a[href='/events']")],
+        &[SETTINGS, Click("nav a[href='/nodes']"), Click("a[href='/events']")],
         "S1/1 Restarted by order sales/till editor scanner hung",
     ),
     // A till that has been silent for an hour.
     (
         EVERYBODY,
-        &[Click("nav a[href='/nodes']"), Click("a[href$='silent_for_an_hour']")],
+        &[SETTINGS, Click("nav a[href='/nodes']"), Click("a[href$='silent_for_an_hour']")],
         "Unsent S1/7 (Offline|Unknown), 2 h[^/]*$",
     ),
     // A customer's points; give 100.

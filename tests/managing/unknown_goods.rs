@@ -47,7 +47,10 @@ fn an_item_that_is_added_at_a_till_without_its_line_reaches_every_till_and_the_i
 
         let owner = shop.visitor("admin").await;
         shows(&owner, "/catalogue?name=flapjack", ADDED).await;
-        assert!(shows(&owner, "/inbox", SOLD_ONCE).await.contains("Flapjack"));
+        let inbox = shows(&owner, "/inbox", SOLD_ONCE).await;
+        assert!(inbox.contains("Flapjack") && inbox.contains("new_group=Snacks"), "{inbox}");
+        let groups = owner.json("/api/v1/reports/sales?by=group&from=2026-06-01&to=2026-06-01").await;
+        assert_eq!([&groups[0]["group"], &groups[0]["net"]], ["Snacks", "10.50"]);
         shop.run("{\"do\":\"settle\"}\n{\"do\":\"sell\",\"till\":1,\"code\":\"5012345678917\"}").await;
         let item = [("is_new", "true"), ("name", "Fudge"), ("price", "3.50"), ("vat", "22"), ("unit", "pc")];
         owner.submit("/catalogue/edit", &[&item[..], &[("barcodes", SOLD_ONCE)]].concat()).await;

@@ -160,6 +160,8 @@ function beep() {
 const parsed = document.createElement("template");
 let followed = "";
 let followedTabs = "";
+/** @type {number[]} */
+let followedTaken = [];
 let followedSeat = "";
 
 /** @param {string} html */
@@ -178,6 +180,11 @@ function follow() {
   const now = `${list?.querySelectorAll("li").length} ${list?.clientHeight} ${line?.textContent} ${field?.textContent}`;
   if (now !== followed) for (const element of [line, field]) element?.scrollIntoView({ block: "nearest" });
   followed = now;
+
+  // The reasons open below a line that has just been ticked.
+  const taken = [...root.querySelectorAll(".sold > div")].map((row, index) => ({ row, index })).filter(({ row }) => row.matches(".taken"));
+  taken.find(({ index }) => !followedTaken.includes(index))?.row.scrollIntoView({ block: "nearest" });
+  followedTaken = taken.map(({ index }) => index);
 
   // Tabs and the parts of a check slide, and the current ones must not be out of sight.
   const current = [...root.querySelectorAll(".tabs > [aria-current], .shows > [aria-current], .share.now > header")];

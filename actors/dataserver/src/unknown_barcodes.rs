@@ -6,6 +6,7 @@ use db::Executor;
 use domain::ids::StoreId;
 use domain::item::Item;
 use domain::money::Money;
+use domain::tax::TaxClassId;
 use futures_util::future::BoxFuture;
 use link::apply::DocumentHook;
 use link::datasets::read::{items_with_barcode, scan};
@@ -36,6 +37,8 @@ pub(crate) struct UnknownBarcode {
     /// It is the name of the new item, or else of the group.
     pub(crate) name: String,
     pub(crate) price: Money,
+    pub(crate) group: Option<String>,
+    pub(crate) tax_class: Option<TaxClassId>,
     pub(crate) store: StoreId,
     pub(crate) at_ms: i64,
     pub(crate) outcome: BarcodeOutcome,
@@ -66,11 +69,11 @@ impl DocumentHook for BarcodeCollector {
                 if note.kind != AuditKind::UnknownBarcode {
                     continue;
                 }
+                let Some(sold) = note.item.clone() else { continue };
+                let is_for_amount = sold.open_price.is_some();
                 datasets::create_and_lock(transaction, DATASET).await?;
                 // A sale for an amount must not take the place of an item that waits.
-                if note.item.is_none()
-                    && encoded::live_versions(transaction, DATASET, &[&note.subject]).await?.len() == 1
-                {
+                if is_for_amount && encoded::live_versions(transaction, DATASET, &[&note.subject]).await?.len() == 1 {
                     continue;
                 }
                 let unknown = UnknownBarcode {
@@ -79,7 +82,13 @@ impl DocumentHook for BarcodeCollector {
                     price: note.amount.unwrap_or_default(),
                     store: note.store.clone(),
                     at_ms: note.at.timestamp_millis(),
-                    outcome: note.item.clone().map_or(BarcodeOutcome::SoldForAmount, BarcodeOutcome::ToPublish),
+                    group: sold.group.clone(),
+                    tax_class: sold.tax_class.clone(),
+                    outcome: if is_for_amount {
+                        BarcodeOutcome::SoldForAmount
+                    } else {
+                        BarcodeOutcome::ToPublish(sold)
+                    },
                 };
                 datasets::put(transaction, DATASET, vec![(note.subject.clone(), to_body(&unknown))]).await?;
                 self.arrived.notify();

@@ -89,6 +89,12 @@ pub(crate) fn redo(who: &str, step: StockStep) -> Redo {
     Redo::step(REDO, &NotedStep::Ledger { who: who.to_owned(), step, origin: StepOrigin::default() })
 }
 
+/// Use it for a step that leaves a line in the history of a document.
+pub(crate) fn redo_with_time(change: &StockTransaction, who: &str, step: StockStep) -> Redo {
+    let origin = StepOrigin { at_ms: Some(change.now.timestamp_millis()), debt_entry: None };
+    Redo::step(REDO, &NotedStep::Ledger { who: who.to_owned(), step, origin })
+}
+
 pub(crate) async fn redo_of_document(
     change: &StockTransaction,
     who: &str,

@@ -200,17 +200,19 @@ pub async fn run(
     let mut chain = Chain::start(options).await?;
 
     open_business(&chain, product, market, stores).await?;
+    // A demo that has run before keeps its past, and what its visitor has made of the goods.
+    let is_new = !pictures::are_published(chain.hq()?).await?;
     match &third_party {
         Some(third_party) => third_party.send_goods(&items, SETTLE_DEADLINE).await?,
-        None => chain.put_items(items).await?,
+        None if is_new => chain.put_items(items).await?,
+        None => {}
     }
     let third_party_task = third_party.clone().map(|third_party| actix::spawn(third_party.work()));
     publish_basics(&chain, product, market).await?;
     if product == Product::Store {
         offers::publish(&chain, market).await?;
     }
-    // A demo that has run before keeps its past, and the pictures that its visitor has uploaded.
-    if third_party.is_none() && !pictures::are_published(chain.hq()?).await? {
+    if third_party.is_none() && is_new {
         tokio::try_join!(pictures::publish(chain.hq()?, product), history::enter(&chain, stores, product, market))?;
     }
 

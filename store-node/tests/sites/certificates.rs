@@ -56,7 +56,7 @@ fn a_phone_that_installs_the_authority_trusts_the_server_across_restarts() {
     assert_eq!(status_at("other.example"), 0);
     let phone = trusting(&machine, "phone.crt", &format!("https://shop.example:{port}"));
     assert!(phone.get("/sign-in").body.contains("href=\"/trust\""));
-    assert!(phone.sign_in("admin", PASSWORD).unwrap().get("/").body.contains("href=\"/trust\""));
+    assert!(phone.sign_in("admin", PASSWORD).unwrap().get("/users/tokens").body.contains("href=\"/trust\""));
     // Earlier releases could be trusted by the authority of the links.
     let script = trusting(&machine, "data/S1/link/authority.pem", &format!("https://localhost:{port}"));
     assert_eq!(script.get("/health/ready").status, 200);

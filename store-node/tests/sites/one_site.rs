@@ -2,12 +2,18 @@
 
 use crate::machine::{Browser, Machine, between, free_port};
 
+/// Lists the lines of the sidebar at `path`, and the tabs that they lead to.
 fn menu_of(browser: &Browser, path: &str) -> Vec<String> {
-    let page = browser.get(path).body;
-    let links = between(&page, "<nav", "</nav>").split("<a href=\"").skip(1);
-    // A group that has several lines repeats its first.
-    let lines = links.filter(|link| !link.contains("<ul>"));
-    lines.map(|link| link.split('"').next().unwrap().to_owned()).collect()
+    let addresses = |menu: &str| {
+        // A group that has several lines repeats its first.
+        let lines = menu.split("<a href=\"").skip(1).filter(|link| !link.contains("<ul>"));
+        Vec::from_iter(lines.map(|link| link.split('"').next().unwrap().to_owned()))
+    };
+    let with_tabs = |line: String| match browser.get(&line).body.split_once("page-tabs") {
+        Some((_, tabs)) => addresses(between(tabs, ">", "</nav>")),
+        None => vec![line],
+    };
+    addresses(between(&browser.get(path).body, "<nav", "</nav>")).into_iter().flat_map(with_tabs).collect()
 }
 
 #[test]

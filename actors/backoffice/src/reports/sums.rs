@@ -372,7 +372,10 @@ async fn joined(
         for (code, mut sold) in part {
             let item = known.remove(&code);
             let key = match by {
-                "group" => item.and_then(|item| item.group).unwrap_or_default(),
+                "group" => {
+                    let of_amount = code.strip_prefix(domain::item::AMOUNT_CODE_PREFIX).map(str::to_owned);
+                    item.and_then(|item| item.group).or(of_amount).unwrap_or_default()
+                }
                 "brand" => item.and_then(|item| item.brand).unwrap_or_default(),
                 _ => {
                     sold.name = item.as_ref().map_or(sold.name, |item| item.product_name().to_owned());

@@ -31,6 +31,8 @@ use variant::VariantOption;
 
 /// Every ticket is sold under this code, which is also its group in loyalty programmes.
 pub const TICKET_CODE: &str = "ticket";
+/// Goods that are sold for an amount have this before their group's name as their code, since reports add up by codes.
+pub const AMOUNT_CODE_PREFIX: &str = "amount:";
 /// The code must fit in tables and on price tags.
 pub const CODE_CHARS_MAX: usize = 64;
 /// Longest name, in characters; a receipt prints it over several lines.

@@ -84,10 +84,17 @@ async fn new_barcodes(page: &Page<(), CatalogueState>) -> Result<Contribution, D
             ("price", page.amount(unknown.price).into()),
         ];
         let price = unknown.price.to_string();
+        let class = unknown.tax_class.as_ref().map(ToString::to_string).unwrap_or_default();
         let query = if is_added {
             vec![("code", unknown.barcode.as_str())]
         } else {
-            vec![("new_code", unknown.barcode.as_str()), ("new_price", &price)]
+            let group = unknown.group.as_deref().unwrap_or_default();
+            vec![
+                ("new_code", unknown.barcode.as_str()),
+                ("new_price", &price),
+                ("new_group", group),
+                ("new_class", &class),
+            ]
         };
         InboxEntry {
             tone: StatusTone::Warning,

@@ -214,6 +214,8 @@ pub struct ItemQuery {
     new_code: String,
     new_name: String,
     new_price: String,
+    new_group: String,
+    new_class: String,
     /// Saving leads back to this stock document.
     document: Option<u64>,
     /// The item with this code has just been saved, and the next one is being added.
@@ -328,7 +330,8 @@ pub async fn page(page: ItemFormPage, query: Query<ItemQuery>) -> HttpResult {
     let classes = TaxClasses::read(&page.reader).await.map_err(failed)?;
     let form_data = if is_new {
         let previous = browse::item(&page.reader, &query.saved).await.map_err(failed)?;
-        let first_class = classes.all().first().map(|class| &class.id);
+        let asked_class = classes.all().iter().find(|class| class.id.to_string() == query.new_class);
+        let first_class = asked_class.or(classes.all().first()).map(|class| &class.id);
         let is_barcode =
             is_gtin_length(query.new_code.len()) && query.new_code.bytes().all(|byte| byte.is_ascii_digit());
         forms::fill(
@@ -339,7 +342,7 @@ pub async fn page(page: ItemFormPage, query: Query<ItemQuery>) -> HttpResult {
                 "barcodes": is_barcode.then_some([&query.new_code]),
                 "discountable": true,
                 "tax_class": previous.as_ref().and_then(|item| item.tax_class.as_ref()).or(first_class),
-                "group": previous.as_ref().map(|item| &item.group),
+                "group": previous.as_ref().and_then(|item| item.group.as_ref()).unwrap_or(&query.new_group),
                 "price": query.new_price,
             }),
         )

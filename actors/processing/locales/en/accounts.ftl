@@ -215,7 +215,7 @@ figure-suspense = Unmatched payments
 
 ## A customer
 customer-title = Customer { $number }
-customer-contact = Name and contacts
+customer-contact = Details and balances
 customer-number = customer { $number }
 customer-open = Go to customer { $number }
 fact-state = State

@@ -215,7 +215,7 @@ figure-suspense = Невыясненные платежи
 
 ## Покупатель
 customer-title = Покупатель { $number }
-customer-contact = Имя и контакты
+customer-contact = Данные и остатки
 customer-number = покупатель { $number }
 customer-open = К покупателю { $number }
 fact-state = Состояние

@@ -215,7 +215,7 @@ figure-suspense = Нез’ясовані платежі
 
 ## Покупець
 customer-title = Покупець { $number }
-customer-contact = Ім’я та контакти
+customer-contact = Дані та залишки
 customer-number = покупець { $number }
 customer-open = До покупця { $number }
 fact-state = Стан

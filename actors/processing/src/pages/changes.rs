@@ -222,12 +222,6 @@ pub(super) fn wallet_forms(l10n: &Localizer, view: &CustomerView, path: &str) ->
             );
         }
         forms.push(
-            form("wallet-adjust", vec![action_button(l10n, "adjust", "button-ask")])
-                .note(l10n.tr("wallet-adjust-note"))
-                .hidden("operation", operation())
-                .fields(vec![wallet_field.clone(), sum(), field("reason", "field-reason", FieldKind::Text)]),
-        );
-        forms.push(
             form(
                 "wallet-transfer",
                 vec![action_button(l10n, "transfer", "wallet-move").asks(l10n.tr("wallet-transfer-sure"))],
@@ -240,6 +234,14 @@ pub(super) fn wallet_forms(l10n: &Localizer, view: &CustomerView, path: &str) ->
     let merge = action_button(l10n, "merge", "button-merge").asks(l10n.tr("merge-sure"));
     forms.push(form("merge-form", vec![merge]).note(l10n.tr("merge-note")).fields(vec![other()]));
     forms
+}
+
+pub(super) fn adjust_form(l10n: &Localizer, view: &CustomerView, path: &str) -> Form {
+    let amount = field(l10n, "amount", "field-amount", FieldKind::Amount);
+    Form::post(l10n.tr("wallet-adjust"), path, vec![action_button(l10n, "adjust", "button-ask")])
+        .note(l10n.tr("wallet-adjust-note"))
+        .hidden("operation", operation_text(new_operation()))
+        .fields(vec![view.wallet_field(l10n), amount, field(l10n, "reason", "field-reason", FieldKind::Text)])
 }
 
 pub(super) fn block_form(l10n: &Localizer, view: &CustomerView, path: &str) -> Form {

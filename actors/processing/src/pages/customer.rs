@@ -146,6 +146,7 @@ async fn draw<R>(page: &Page<R, AccountsState>, owner: &str, query: &CustomerQue
         let mut details = Section::new(l10n.tr("customer-contact"));
         details.forms.push(changes::details_form(l10n, &page.site.directory(), &view.customer, &path));
         details.forms.extend(view.twins.iter().filter_map(|twin| changes::twin_form(l10n, twin, &path)));
+        details.forms.extend((!view.wallets.is_empty()).then(|| changes::adjust_form(l10n, &view, &path)));
         sections.insert(0, details);
     }
 

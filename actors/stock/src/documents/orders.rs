@@ -98,7 +98,7 @@ pub(crate) async fn note_rest(
 ) -> Result<(), DbErr> {
     note(change, order.id, who, action_of(rest), delivery.clone()).await?;
     store(change, order).await?;
-    let redo = recovery::redo(who, StockStep::RestDecided { order: order.id, rest, delivery });
+    let redo = recovery::redo_with_time(change, who, StockStep::RestDecided { order: order.id, rest, delivery });
     list_in_trail(change, who, "saved", order, redo).await
 }
 

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use std::time::Duration;
 
 use domain::ids::ItemCode;
-use domain::item::{self, Item};
+use domain::item::{self, AMOUNT_CODE_PREFIX, CODE_CHARS_MAX, Item};
 use domain::quantity::Quantity;
 use domain::receipt::LineSource;
 use domain::sale_error::SaleError;
@@ -18,8 +18,6 @@ use crate::storage::store::TillChanges;
 use crate::till::Till;
 use crate::till_state::{TillState, refused};
 
-/// What is sold without a barcode has this code.
-const AMOUNT_CODE: &str = "amount";
 /// A large catalogue may take longer to read for the first time. Its groups are then missing.
 const INDEX_PATIENCE: Duration = Duration::from_secs(3);
 /// The till sells so many new items again by itself, until the catalogue brings them.
@@ -62,9 +60,11 @@ pub(crate) async fn list_groups(till_state: &TillState) -> Result<TillReply, Til
 }
 
 async fn item_of(till_state: &TillState, goods: &UnknownGoods) -> Item {
-    let code = if goods.barcode.is_empty() { AMOUNT_CODE } else { &goods.barcode };
+    let of_amount = String::from_iter(AMOUNT_CODE_PREFIX.chars().chain(goods.group.chars()).take(CODE_CHARS_MAX));
+    let code = if goods.name.is_some() { &goods.barcode } else { of_amount.trim_end() };
+    let unnamed = if goods.barcode.is_empty() { AMOUNT_CODE_PREFIX.trim_end_matches(':') } else { &goods.barcode };
     let group = Some(goods.group.clone()).filter(|group| !group.is_empty());
-    let name = goods.name.as_deref().map(str::trim).or(group.as_deref()).unwrap_or(code);
+    let name = goods.name.as_deref().map(str::trim).or(group.as_deref()).unwrap_or(unnamed);
     let index = till_state.catalogue.tile_index(INDEX_PATIENCE).await;
     let rules = index.groups.get(&goods.group).and_then(|group| group.usual_rules());
     Item {
@@ -100,8 +100,8 @@ impl Till {
         }
 
         let note = self.till_state.audit(AuditKind::UnknownBarcode, goods.barcode.clone(), item.name.clone());
-        let added = is_added.then(|| Box::new(item.clone()));
-        let note = note.map(|note| AuditNoted { amount: Some(goods.price), item: added, ..note });
+        let sold = Some(Box::new(item.clone()));
+        let note = note.map(|note| AuditNoted { amount: Some(goods.price), item: sold, ..note });
         self.till_state.commit(TillChanges::default().noting(note)).await?;
         if is_added && self.dialogue.new_items.len() < REMEMBERED_MAX {
             self.dialogue.new_items.push(item);

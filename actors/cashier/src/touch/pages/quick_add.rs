@@ -1,6 +1,7 @@
 //! The sheet for goods that the catalogue lacks.
 
 use askama::Template;
+use domain::receipt::ReceiptKind;
 use tui::tap::ScreenTap;
 
 use super::button::{key_tap, tap_json};
@@ -67,7 +68,12 @@ pub(super) fn sheet(source: &PageSource<'_>, dialog: &QuickAddDialog) -> TouchSh
 
     let is_scanned = !dialog.barcode.is_empty();
     let price = dialog.price.amount().map(|price| source.price(price)).unwrap_or_default();
-    let sell = source.button(if dialog.name.is_some() { "quick-add-and-sell" } else { "quick-sell" }, &ScreenTap::Next);
+    let label = match dialog.name {
+        _ if source.view.kind == ReceiptKind::Return => "tap-refund",
+        Some(_) => "quick-add-and-sell",
+        None => "quick-sell",
+    };
+    let sell = source.button(label, &ScreenTap::Next);
     let sell = match dialog.field {
         QuickAddField::Name => source.button("tap-next", &ScreenTap::Next),
         QuickAddField::Price => sell.sum(price).disabled_if(dialog.goods().is_err()),

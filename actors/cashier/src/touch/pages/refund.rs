@@ -4,6 +4,7 @@ use askama::Template;
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::returns::ReturnReason;
+use domain::rounding::worth;
 use domain::tender::TenderKind;
 use messages::v1::receipt::{ReceiptLine, ReceiptTender};
 use tui::tap::ScreenTap;
@@ -64,8 +65,9 @@ struct RefundSide {
 
 fn sold_row(source: &PageSource<'_>, dialog: &ReturnDialog, sold: &ReceiptLine) -> SoldRow {
     let texts = &source.texts;
-    let facts =
-        [("sold", texts.measure(sold.quantity, sold.unit).into()), ("price", source.price(sold.unit_price).into())];
+    let is_reduced = !sold.discount.is_zero() && sold.quantity.is_positive();
+    let each = if is_reduced { worth(sold.amount, Quantity::ONE, sold.quantity).into() } else { sold.unit_price };
+    let facts = [("sold", texts.measure(sold.quantity, sold.unit).into()), ("price", source.price(each).into())];
     let mut shown = SoldRow {
         tap: None,
         is_taken: false,

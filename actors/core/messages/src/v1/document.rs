@@ -188,7 +188,7 @@ pub struct AuditNoted {
     /// It is set if that is not the day on which the shift began.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub business_day: Option<NaiveDate>,
-    /// A cashier has added this item for an unknown barcode.
+    /// An unknown barcode was sold as this. With an open price it was sold for an amount, and is not to be added.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub item: Option<Box<domain::item::Item>>,
 }

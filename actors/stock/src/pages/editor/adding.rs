@@ -40,9 +40,13 @@ async fn find(context: &StockContext, store: &str, text: &str) -> Result<ItemMat
         );
         let archived: Vec<ArchivedStock> = db::sql(select, values![store]).fetch_rows(db).await?;
         let words = SearchText::new(text);
-        codes.extend(
-            archived.into_iter().filter(|item| item.code == text || words.matches(&item.name)).map(|item| item.code),
-        );
+        let is_named = |item: &&ArchivedStock| item.code == text || words.matches(&item.name);
+        codes.extend(archived.iter().filter(is_named).map(|item| item.code.clone()));
+        if codes.is_empty() {
+            let stocked = Vec::from_iter(archived.iter().map(|item| item.code.as_str()));
+            let items = program::items::with_archived(db, &stocked).await?.into_values();
+            codes.extend(items.filter(|item| item.barcodes.iter().any(|own| own == text)).map(|item| item.code.0));
+        }
     }
     match &codes[..] {
         [code] => Ok(ItemMatch::one(code)),
