@@ -140,6 +140,8 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         GET /tills/settings/{section}
         GET /api/v1/items
         GET /api/v1/items/{code:.+}
+        GET /api/v1/products
+        GET /api/v1/products/{code:.+}
         GET /api/v1/operators
         GET /api/v1/operators/{number}
         PUT /api/v1/operators/{number}
@@ -184,6 +186,11 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         POST /api/v1/stock/documents/import
         POST /api/v1/stock/documents/import/{step}
         POST /api/v1/stock/orders/rest
+        GET /stock/deliveries
+        GET /stock/purchases
+        GET /stock/counts
+        GET /stock/adjust
+        POST /stock/adjust
         GET /api/v1/stock/levels
         GET /api/v1/stock/documents
         POST /api/v1/stock/documents
@@ -197,6 +204,7 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         GET /stock/offline.js
         GET /stock/scan.css
         GET /stock/lines.css
+        GET /stock/lines.js
         GET /customer-orders
         GET /customer-orders/new
         POST /customer-orders/new
@@ -300,7 +308,9 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         GET /interface
     "#]]
     .assert_eq(&open);
-    let (_, page) = office.page("north", "/catalogue").await;
+    let page = office.page("north", "/catalogue").await.1
+        + &office.page("north", "/reports").await.1
+        + &office.page("north", "/nodes").await.1;
     let links = ["/sales", "/accounts", "/ops", "/catalogue/edit"].map(|path| page.contains(&format!("\"{path}\"")));
     assert_eq!(links, [true, false, false, false]);
     office.node.shutdown().await;
