@@ -279,7 +279,7 @@ fn chain_options(
     options.has_fiscal_devices = market != Market::Britain;
     options.product = product;
     if product == Product::Store {
-        options.scales = BTreeMap::from([(StoreId::new(STORES[0])?, scales::of_store(market))]);
+        options.scales = BTreeMap::from([(StoreId::new(STORES[0])?, scales::of_store())]);
     }
     Ok(options)
 }

@@ -1,25 +1,18 @@
-//! Label scales of the demonstration: simulators that speak the real protocols.
+//! Label scales of the demonstration: simulators that speak the real protocols, one for each manufacturer.
 
 use devices::label_scale::{self, LabelScaleTiming, ScaleTransport};
 use emulators::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use scales::keeper::ScaleSettings;
-
-use crate::market::Market;
 
 const SCALES: [(&str, &str, LabelScaleKind, ScaleTransport); 2] = [
     ("cheese", "shtrih-print", LabelScaleKind::ShtrihPrint, ScaleTransport::Datagram),
     ("vegetables", "massak-vpm", LabelScaleKind::MassakVpm, ScaleTransport::Tcp),
 ];
 
-const BRITISH_SCALES: [(&str, &str, LabelScaleKind, ScaleTransport); 2] = [
-    ("cheese", "cas-cl5000", LabelScaleKind::CasCl5000, ScaleTransport::Tcp),
-    ("vegetables", "cas-cl5000", LabelScaleKind::CasCl5000, ScaleTransport::Tcp),
-];
-
 /// The scales of one store. The devices live as long as the settings.
-pub(super) fn of_store(market: Market) -> Vec<ScaleSettings> {
+pub(super) fn of_store() -> Vec<ScaleSettings> {
     let mut scales = Vec::new();
-    for (name, protocol, kind, transport) in market.choose(BRITISH_SCALES, SCALES) {
+    for (name, protocol, kind, transport) in SCALES {
         let Some(protocol) = label_scale::find(protocol) else { continue };
         let device = LabelScaleHandle::new(kind, LabelScaleSettings::default());
         scales.push(ScaleSettings {
