@@ -122,6 +122,7 @@ pub struct OperatorForm {
     /// It names an archived cashier who comes back, by when they left and their number: "1780000000000/2".
     was: String,
     name: String,
+    tax_number: String,
     stores: Repeated,
     pin: Option<String>,
     card: Option<String>,
@@ -162,7 +163,7 @@ fn fields(page: &StaffPage, is_new: bool, form_data: &FormData) -> Vec<Field> {
     ];
     // Only Russian fiscal documents name the cashier's number.
     let is_asked_for = page.site.directory().country().is_none_or(|country| country.code == "RU");
-    let is_filled = !forms::text(form_data, "tax_number").is_empty();
+    let is_filled = !form.tax_number.is_empty();
     fields.extend((is_asked_for || is_filled).then(|| field("tax_number", FieldKind::Text).optional()));
     fields.extend((!is_new).then(|| field("new_number", FieldKind::Text).optional()));
     fields
