@@ -3,7 +3,7 @@
 use domain::ids::TillId;
 use domain::money::Money;
 use domain::vat::VatRate;
-use messages::v1::till::{GoodsTax, TillCommand, UnknownGoods};
+use messages::v1::till::{GoodsTax, TillCommand, TillError, UnknownGoods};
 use sandbox::management::shows;
 use sandbox::shop::Shop;
 use sandbox::{PATIENCE, in_system};
@@ -11,7 +11,7 @@ use sandbox::{PATIENCE, in_system};
 const SOLD_ONCE: &str = "5012345678900";
 const ADDED: &str = "5012345678917";
 
-async fn sell(shop: &mut Shop, till: u32, barcode: &str, name: Option<&str>) -> Result<(), String> {
+async fn sell(shop: &mut Shop, till: u32, barcode: &str, name: Option<&str>) -> Result<(), TillError> {
     let goods = UnknownGoods {
         barcode: barcode.to_owned(),
         name: name.map(str::to_owned),
@@ -21,7 +21,7 @@ async fn sell(shop: &mut Shop, till: u32, barcode: &str, name: Option<&str>) -> 
     };
     let store = shop.store.clone();
     let reply = shop.chain().ask(&store, TillId(till), PATIENCE, TillCommand::SellUnknown(Box::new(goods))).await;
-    reply.unwrap().map(drop).map_err(|error| error.code().to_owned())
+    reply.unwrap().map(drop)
 }
 
 #[test]

@@ -49,7 +49,7 @@ struct Replay<'a> {
     /// The uses of these promotions are counted.
     limited: Vec<&'a Promotion>,
     used: BTreeMap<String, u32>,
-    /// It says whether each item takes discounts now, for receipts that do not record that.
+    /// These are the items as they are today, for what a receipt does not record about them.
     items: BTreeMap<String, Option<Item>>,
     successors: Successors,
     results: ReplayResults,

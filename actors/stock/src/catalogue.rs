@@ -16,7 +16,7 @@ use domain::item::variant::{VARIANTS_MAX, sort_variants};
 use domain::quantity::Unit;
 use domain::receipt::PriceVat;
 use domain::search::{SearchText, fold};
-use domain::stock::document::{StockDocument, StockDocumentKind};
+use domain::stock::document::StockDocument;
 use domain::tax::Tax;
 use domain::text::name_form;
 use domain::vat::VatRate;
@@ -169,7 +169,7 @@ pub(crate) async fn unit_of(db: &dyn Executor, code: &str) -> Result<Unit, DbErr
 /// Returns a supplier's draft with the rates that posting will give its lines.
 pub(crate) async fn with_purchase_rates(db: &dyn Executor, draft: &StockDocument) -> Result<StockDocument, DbErr> {
     let mut rated = draft.clone();
-    if !draft.kind.has_supplier() || draft.kind == StockDocumentKind::LandedCost {
+    if !draft.kind.takes_item_rates() {
         return Ok(rated);
     }
     let unrated = draft.lines.iter().filter(|line| line.vat.is_none());

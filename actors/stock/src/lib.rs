@@ -255,6 +255,11 @@ impl Stock {
         self.change_in(transaction, LockScope::Chain).await
     }
 
+    /// Returns a handle whose changes stay out of the trail, for work that a restore brings back in another way.
+    fn unlisted(&self) -> Stock {
+        Stock { lists_in_trail: false, ..self.clone() }
+    }
+
     async fn change_in(&self, transaction: DatabaseTransaction, scope: LockScope) -> Result<StockTransaction, DbErr> {
         Ok(StockTransaction {
             closed: closing::closed(&transaction).await?,

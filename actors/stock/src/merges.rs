@@ -81,6 +81,7 @@ impl Stock {
         match change {
             GoodsChange::Group(rename) => self.follow_rename(rename).await,
             GoodsChange::Item(merge) => {
+                // A restore brings back the merge itself, and all of this is then done again.
                 self.unlisted().merge_recipes(merge).await?;
                 let change = self.unlisted().begin().await?;
                 merge_terms(&change.transaction, merge).await?;
@@ -89,11 +90,6 @@ impl Stock {
                 Ok(self.hand_over_rests().await?)
             }
         }
-    }
-
-    /// A restore brings back the merge itself, and all of this is then done again.
-    fn unlisted(&self) -> Stock {
-        Stock { lists_in_trail: false, ..self.clone() }
     }
 
     async fn merge_recipes(&self, merge: &ItemMerge) -> Result<(), StockError> {
@@ -193,11 +189,13 @@ async fn merge_terms(transaction: &DatabaseTransaction, merge: &ItemMerge) -> Re
 /// Rewrites drafts, and the orders of which nothing has come yet. No movement depends on them.
 async fn merge_unfinished(change: &StockTransaction, merge: &ItemMerge) -> Result<(), DbErr> {
     for mut document in queries::unfinished(&change.transaction).await? {
-        let names_it = document.lines.iter().any(|line| line.item == merge.from.0);
+        if !document.lines.iter().any(|line| line.item == merge.from.0) {
+            continue;
+        }
         let basis = if document.state == DocumentState::Draft { document.basis } else { document.id };
         let is_unanswered = basis == 0 || documents::answers(&change.transaction, basis).await?.is_empty();
         let is_of_transfer = document.kind == StockDocumentKind::Arrival;
-        if names_it && is_unanswered && !is_of_transfer && (document.basis == 0 || document.kind.receives()) {
+        if is_unanswered && !is_of_transfer && (document.basis == 0 || document.kind.receives()) {
             document.lines.iter_mut().for_each(|line| merge.follow(&mut line.item));
             documents::store(change, &mut document).await?;
         }

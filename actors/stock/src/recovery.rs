@@ -100,16 +100,15 @@ pub(crate) async fn redo_of_document(
     who: &str,
     document: &StockDocument,
 ) -> Result<Redo, DbErr> {
-    let who = who.to_owned();
-    let mut origin = StepOrigin { at_ms: Some(change.now.timestamp_millis()), debt_entry: None };
     if document.state == DocumentState::Reversed {
-        return Ok(Redo::step(REDO, &NotedStep::Ledger { who, step: StockStep::Reversed(document.id), origin }));
+        return Ok(redo_with_time(change, who, StockStep::Reversed(document.id)));
     }
+    let mut origin = StepOrigin { at_ms: Some(change.now.timestamp_millis()), debt_entry: None };
     if document.state == DocumentState::Posted {
         origin.debt_entry = debts::of_document(&change.transaction, document.id).await?.map(|entry| entry.id);
     }
     let history = history::last_lines(&change.transaction, document.id).await?;
-    let copy = DocumentCopy { who, origin, body: body::encode(document)?, history };
+    let copy = DocumentCopy { who: who.to_owned(), origin, body: body::encode(document)?, history };
     Ok(Redo::of_record(REDO, &document.id.to_string(), &NotedStep::Document(copy)).compressed())
 }
 
@@ -132,7 +131,7 @@ pub(crate) fn take_part(context: &NodeContext, stock: &Stock) {
         }
     });
 
-    let stock = Stock { lists_in_trail: false, ..stock.clone() };
+    let stock = stock.unlisted();
     let closer = stock.clone();
     context.restore_steps.redo(CLOSING_REDO, async move |closing| {
         Box::pin(closer.close_again(closing)).await.or_else(|error| outcome_of(Err(error)))

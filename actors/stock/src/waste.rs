@@ -45,7 +45,7 @@ impl Stock {
         }
 
         // The store reports it again after a restore, so nobody must be told to enter it by hand.
-        let stock = Stock { lists_in_trail: false, ..self.clone() };
+        let stock = self.unlisted();
         let who = format!("{} ({})", one_line(&wasted.who), wasted.store);
         let posted = stock.take_once(&wasted.store, &wasted.id, async |change| {
             Ok(change.enter(&who, document(change, wasted, &lines), None).await?.id)

@@ -103,6 +103,11 @@ pub fn is_gtin_length(length: usize) -> bool {
     matches!(length, 8 | 12 | 13 | 14)
 }
 
+/// Tells whether a typed text has the digits and the length of a trade item number. Its check digit may be wrong.
+pub fn looks_like_gtin(text: &str) -> bool {
+    is_gtin_length(text.len()) && text.bytes().all(|byte| byte.is_ascii_digit())
+}
+
 /// One text for all forms of a barcode, to detect that two items share it: the 14 digits of a trade item number,
 /// anything else unchanged.
 pub fn key(text: &str) -> String {

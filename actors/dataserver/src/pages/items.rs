@@ -1,7 +1,7 @@
 //! The form for adding and editing one item.
 
 use actix_web::web::Query;
-use domain::barcode::is_gtin_length;
+use domain::barcode::looks_like_gtin;
 use domain::ids::ItemCode;
 use domain::item::variant::{VariantOption, read_tags};
 use domain::item::{FIELDS, Item, ItemFieldKind, read_pack};
@@ -38,7 +38,6 @@ use crate::publisher::edits::{RowEdit, RowVersion};
 use crate::tax_classes::TaxClasses;
 use crate::{browse, import, rules};
 use askama::Template;
-use domain::country::Country;
 use program::items::StockOfItem;
 use web::components::icon;
 
@@ -265,7 +264,7 @@ struct FormTemplate<'a> {
 
 /// Adds the cost and the stock, and leaves out what the country has no use for.
 fn drawn_fields(page: &ItemFormPage, mut fields: Vec<Field>, stock: Vec<Field>, form_data: &FormData) -> Vec<Field> {
-    let country = page.site.directory().business.as_ref().and_then(|business| Country::with_code(&business.country));
+    let country = page.site.directory().country();
     if country.is_some_and(|country| !country.fiscal_law.requires_device()) {
         fields.retain(|field| {
             !FISCAL_FIELDS.contains(&field.name.as_str()) || !forms::text(form_data, &field.name).is_empty()
@@ -332,8 +331,7 @@ pub async fn page(page: ItemFormPage, query: Query<ItemQuery>) -> HttpResult {
         let previous = browse::item(&page.reader, &query.saved).await.map_err(failed)?;
         let asked_class = classes.all().iter().find(|class| class.id.to_string() == query.new_class);
         let first_class = asked_class.or(classes.all().first()).map(|class| &class.id);
-        let is_barcode =
-            is_gtin_length(query.new_code.len()) && query.new_code.bytes().all(|byte| byte.is_ascii_digit());
+        let is_barcode = looks_like_gtin(&query.new_code);
         forms::fill(
             &fields(&page.l10n, is_new, &classes, None),
             &json!({

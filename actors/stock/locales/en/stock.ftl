@@ -103,7 +103,6 @@ note-move = Tills sell from the sales floor.
 note-production = Enter what was made. Its recipe says what was used.
 note-supplier-return = The goods leave at their cost; the price is what the supplier credits.
 help-at = If empty: now.
-help-lines = An item is its code, barcode or whole name; clear it to remove its line. With a pack's barcode, enter packs and the price of a pack. Prices are without VAT; an empty one is that of the last delivery.
 help-is-full = Goods that are not on the list are set to zero.
 help-to-order = With no ingredients it is a service.
 

@@ -180,8 +180,7 @@ async fn complete_lines(
         {
             return Err(validation_error!(field, "bad-not-stocked", given = line.item).into());
         }
-        // Freight is not taxed like the goods that it carries.
-        if kind.has_supplier() && kind != StockDocumentKind::LandedCost {
+        if kind.takes_item_rates() {
             line.vat = line.vat.or(item.map(|item| catalogue::purchase_rate(item, &tax, country)));
         }
         if kind == StockDocumentKind::Production {

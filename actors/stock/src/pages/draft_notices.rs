@@ -158,11 +158,12 @@ pub(super) async fn figures(
     context: &StockContext,
     draft: &ComparedDocument<'_>,
 ) -> Result<Vec<(&'static str, String)>, StockError> {
-    let document = &crate::catalogue::with_purchase_rates(context.db(), draft.document).await?;
+    let document = draft.document;
     let amount = |amount: Money| context.page.amount(amount);
     if document.kind.has_supplier() && !document.lines.is_empty() && context.sees_costs() {
-        let net = document.amount();
-        let gross = document.gross_amount();
+        let rated = crate::catalogue::with_purchase_rates(context.db(), document).await?;
+        let net = rated.amount();
+        let gross = rated.gross_amount();
         let mut figures = vec![("net", amount(net)), ("vat", amount(gross - net)), ("gross", amount(gross))];
         if let Some(total) = document.invoice_total {
             figures.extend([("invoice_total", amount(total)), ("difference", amount(gross - total))]);

@@ -15,7 +15,7 @@ use till::catalogue::{Catalogue, TileGroup, TileIndex};
 /// A small catalogue is indexed within this time. With a large one the favourites come first, and the groups later.
 const INDEX_PATIENCE: Duration = Duration::from_millis(200);
 const BEST_SELLERS_MAX: usize = 24;
-/// With fewer, the largest group is the better first page.
+/// A till opens on its largest group until it has this many best sellers.
 const BEST_SELLERS_MIN: usize = 4;
 const SHOWCASE_MAX: usize = 12;
 /// Beyond this, keying a number is quicker than finding a name.

@@ -56,7 +56,6 @@ impl Condition {
         if is_plain { text.to_owned() } else { format!("\"{text}\"") }
     }
 
-    /// The conditions that must all hold; this one alone if it is not joined by `and`.
     /// Returns it with `new` in place of `old` among the arguments of the checks called `check`.
     pub fn with_renamed(&self, check: &str, old: &str, new: &str) -> Result<Condition, ValidationError> {
         let mut node = self.0.clone();
@@ -64,6 +63,7 @@ impl Condition {
         Condition::read(&node.to_string())
     }
 
+    /// The conditions that must all hold; this one alone if it is not joined by `and`.
     pub fn parts(&self) -> Vec<Condition> {
         match &self.0 {
             ConditionNode::All(nodes) => nodes.iter().cloned().map(Condition).collect(),

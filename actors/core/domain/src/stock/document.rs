@@ -50,6 +50,11 @@ impl StockDocumentKind {
         matches!(self, Order | Delivery | SupplierReturn | CreditNote | LandedCost)
     }
 
+    /// Tells whether a line without a VAT rate takes its item's. Freight is not taxed like the goods that it carries.
+    pub fn takes_item_rates(self) -> bool {
+        self.has_supplier() && self != StockDocumentKind::LandedCost
+    }
+
     /// The supplier wants to be paid for it.
     pub fn is_invoiced(self) -> bool {
         matches!(self, StockDocumentKind::Delivery | StockDocumentKind::LandedCost)

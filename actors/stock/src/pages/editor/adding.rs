@@ -1,7 +1,7 @@
 //! Adds a line to a draft for what was scanned, typed or picked.
 
 use db::QueryExt;
-use domain::barcode::is_gtin_length;
+use domain::barcode::looks_like_gtin;
 use domain::quantity::Quantity;
 use domain::search::SearchText;
 use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
@@ -76,7 +76,6 @@ pub(in crate::pages) async fn add_line(
 }
 
 pub(super) fn new_item_link(context: &StockContext, draft: &StockDocument, text: &str) -> Option<(String, String)> {
-    let is_barcode = is_gtin_length(text.len()) && text.bytes().all(|byte| byte.is_ascii_digit());
-    let known = (if is_barcode { "new_code" } else { "new_name" }, text);
+    let known = (if looks_like_gtin(text) { "new_code" } else { "new_name" }, text);
     context.page.link("new-item", with_query("/catalogue/edit", [known, ("document", &draft.id.to_string())]))
 }

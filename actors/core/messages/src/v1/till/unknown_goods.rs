@@ -9,8 +9,8 @@ use serde::{Deserialize, Serialize};
 pub struct UnknownGoods {
     /// It is empty if nothing was scanned.
     pub barcode: String,
-    /// With a name the goods become an item of the catalogue, whose code is the barcode. That needs the right to change
-    /// prices, and a sale without a name the right to enter one.
+    /// A name makes the goods an item of the catalogue, whose code is the barcode. That needs the right to change
+    /// prices. A sale without a name needs the right to enter a price.
     pub name: Option<String>,
     /// It gives the age limit and the hours of sale. It may be empty.
     pub group: String,
