@@ -29,6 +29,7 @@ use processing::machine::root::{Root, RootPolicy};
 use processing::pages::AccountsState;
 use processing::port::{AccountsPort, PortServer};
 use processing::root_side::{RootTicks, root_router};
+use program::customers::CustomerFinder;
 use program::directory::recorded_clock;
 use program::feature::{DownlinksHandle, Feature, NodeContext, Registration};
 use program::hq_location::{self, HqLocation};
@@ -71,13 +72,11 @@ pub fn all() -> Vec<Feature<HqDeps>> {
         program::records::feature::<promotions::customer_price_lists::CustomerPriceList, _>(),
         Feature::new(stock::RECOVERY, stock_ledger).commands::<stock::commands::StockCommand>(),
         Feature::new(orders::RECOVERY, |context, deps: &HqDeps| {
-            let accounts = deps.accounts.clone();
             orders::register(
                 context,
                 |db, store, items| stock::on_hand(db, store, items).boxed(),
                 |db, owner, receipt| processing::day_sums::owed_until(db, owner, receipt).boxed(),
-                Arc::new(move |contact| processing::contacts::find_id(accounts.clone(), contact).boxed()),
-                &deps.published,
+                customer_finder(deps),
             )
         }),
         Feature::new(restaurant_office::receiving::RECOVERY, crate::restaurant_losses::register),
@@ -106,9 +105,16 @@ pub fn all() -> Vec<Feature<HqDeps>> {
             .rights(crate::rights::all()),
         Feature::new(backups::RECOVERY, backups).section::<backups::schedule::BackupSchedule>("backup"),
         // It stands behind a single café's own pages, so that a waiter who signs in still lands on the tables.
-        Feature::new(restaurant_online::office::RECOVERY, |context, _| restaurant_online::office::register(context)),
+        Feature::new(restaurant_online::office::RECOVERY, |context, deps: &HqDeps| {
+            restaurant_online::office::register(context, customer_finder(deps))
+        }),
         Feature::new(ticket_office::RECOVERY, |context, _| ticket_office::register(context)),
     ]
+}
+
+pub(crate) fn customer_finder(deps: &HqDeps) -> CustomerFinder {
+    let accounts = deps.accounts.clone();
+    Arc::new(move |contact| processing::contacts::find_id(accounts.clone(), contact).boxed())
 }
 
 /// Makes a record for each store and till that the head office has met.

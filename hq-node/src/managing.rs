@@ -52,6 +52,7 @@ impl Reservations for OrderReservations {
 pub(crate) fn ticket_shop(context: &mut NodeContext, deps: &HqDeps) -> Registration {
     let ports = TicketShopPorts {
         pricing: crate::ticket_pricing::pricing(context),
+        find_customer: crate::features::customer_finder(deps),
         is_active: deps.settings.does(ProcessRole::Web),
     };
     ticket_shop::register(context, ports)

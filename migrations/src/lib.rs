@@ -147,6 +147,9 @@ impl MigratorTrait for ServerMigrator {
             processing::m20270105_account_days::Migration::boxed(),
             orders::m20270106_order_customers::Migration::boxed(),
             stock::m20270106_merged_items::Migration::boxed(),
+            stock::m20270107_former_suppliers::Migration::boxed(),
+            restaurant::m20270107_reservation_customers::Migration::boxed(),
+            tickets::m20270107_purchase_customers::Migration::boxed(),
         ]
     }
 }

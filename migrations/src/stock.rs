@@ -11,6 +11,7 @@ pub(crate) mod m20270102_stock_sales_packs;
 pub(crate) mod m20270104_archived_suppliers;
 pub(crate) mod m20270105_one_closing;
 pub(crate) mod m20270106_merged_items;
+pub(crate) mod m20270107_former_suppliers;
 
 pub mod stock_balance;
 pub mod stock_change;

@@ -5,6 +5,7 @@ pub(crate) mod m20270101_chain_tickets;
 pub(crate) mod m20270101_ticket_channels;
 pub(crate) mod m20270101_ticket_entries;
 pub(crate) mod m20270101_ticket_shop;
+pub(crate) mod m20270107_purchase_customers;
 
 pub mod record;
 

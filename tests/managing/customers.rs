@@ -95,6 +95,7 @@ fn a_purchase_belongs_to_the_customer_however_the_phone_is_typed() {
         )
         .await;
         assert_eq!(customer(&owner, "7185550142").await["wallets"][0]["balance"], "68.00");
+        assert!(owner.page("/receipts?customer=maria").await.contains("/receipts/S1/1/3"), "the deposit is hers");
         let copy = owner.json("/api/accounts/customers/7185550142/personal-data").await;
         assert_eq!(copy["records"][0]["elsewhere"]["orders"][0]["order"]["total"], "349.00");
         shop.close().await;
@@ -158,6 +159,12 @@ fn customers_on_a_price_list_pay_its_prices_at_a_till_that_is_cut_off_and_on_ord
 {"do":"sell","code":"MILK","expect":{"due":"438.90"}}
 {"do":"card","number":"07700900004","expect":{"due":"438.90"}}
 {"do":"card","number":"07700900003"}
+{"do":"park"}"#,
+        )
+        .await;
+        assert_eq!(at_till(&mut shop, TillCommand::ListParked).await.parked.unwrap()[0].name, "Café Uno");
+        shop.run(
+            r#"{"do":"recall"}
 {"do":"pay","tender":"cash","amount":"500.00","expect":{"receipt.total":"389.90"}}"#,
         )
         .await;
@@ -198,11 +205,12 @@ fn points_reach_an_older_customer_and_stay_theirs_through_an_exchange_and_a_merg
         let survivor = page_of(&owner, &twin).await;
         owner.submit(&survivor, &[("do", "merge"), ("number", "07700900005")]).await;
         found(&mut shop, "olive", 0).await;
+        shows(&owner, &format!("/api/accounts/customers/{twin}"), "\"balance\":\"69.00\"").await;
         shop.run(&json!({ "do": "card", "number": twin }).to_string()).await;
         shop.run(BUY_COFFEE).await;
         let page = owner.page(&survivor).await;
         let undo = [("do", "unmerge"), ("merge", between(&page, "name=\"merge\" value=\"", "\""))];
-        until_ok("the undoing", async || owner.post(&survivor, &undo).await).await;
+        owner.submit(&survivor, &undo).await;
         shop.run(r#"{"do":"settle"}"#).await;
         assert_eq!([points("07700900005").await, points(&twin).await], ["69.00", "34.00"]);
 
@@ -210,6 +218,29 @@ fn points_reach_an_older_customer_and_stay_theirs_through_an_exchange_and_a_merg
         owner.ask(Method::POST, "/api/accounts/import").body(file).send().await.unwrap();
         assert_eq!(found(&mut shop, "peter", 1).await[0].contact.phones, [""; 0]);
         assert_eq!(customer(&owner, "07700900005").await["name"], "Olive");
+        shop.close().await;
+    });
+}
+
+#[test]
+fn people_with_only_a_name_are_imported_once_and_a_namesake_is_offered_for_a_merge() {
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        let owner = shop.visitor("admin").await;
+        add_on_page(&owner, &[("name", "Seán Doyle"), ("phone", "07700 900006")]).await;
+        for new in [2, 0] {
+            let file = "Name,Phone,Note\nSean Doyle,,Saturdays\nMrs Patel,,\n";
+            let imported = owner.ask(Method::POST, "/api/accounts/import").body(file).send().await.unwrap();
+            assert_eq!(imported.json::<Value>().await.unwrap()["new"], new);
+        }
+        let mut both = found(&mut shop, "d sean", 2).await;
+        both.retain(|customer| customer.contact.phones.is_empty());
+        let sean = page_of(&owner, "07700900006").await;
+        assert!(owner.page(&sean).await.contains("Another customer is called Sean Doyle too"));
+        owner.submit(&sean, &[("do", "merge"), ("number", &both[0].id)]).await;
+        assert_eq!(found(&mut shop, "doyle", 1).await[0].contact.note, "Saturdays");
+        let figures = between(&owner.page("/accounts").await, "<dt>Customers</dt><dd>", "<").to_owned();
+        assert_eq!(figures, "2");
         shop.close().await;
     });
 }

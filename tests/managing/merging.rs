@@ -248,6 +248,77 @@ fn a_program_puts_a_product_and_the_variants_that_it_leaves_out_are_archived() {
         assert!(owner.page("/catalogue/archive").await.contains("Tee, L"));
         let thief = json!({ "name": "Vest", "variants": [variant("S")] });
         assert!(owner.try_send_json(Method::PUT, "/api/v1/products/VEST", &thief).await.is_err());
+
+        let on_product = json!({ "name": "Tees", "goods": { "facets": [{ "product": "TEE" }] }, "offer": { "off": { "percent": "50" } } });
+        owner.send_json(Method::POST, "/api/v1/promotions", &on_product).await;
+        assert!(owner.post("/catalogue/product", &[("product", "TEE"), ("code", "MILK")]).await.is_err());
+        owner.submit("/catalogue/product", &[("product", "TEE"), ("code", "SHIRT")]).await;
+        assert_eq!(owner.json("/api/v1/products/SHIRT").await["variants"][0]["code"], "TEE-S");
+        shows(&owner, "/api/v1/promotions", "\"product\":\"SHIRT\"").await;
+        shop.close().await;
+    });
+}
+
+#[test]
+fn a_repriced_return_and_a_parked_sale_go_by_the_names_of_today() {
+    in_system(async {
+        let (mut shop, _, owner) = open().await;
+        shop.run(
+            r#"{"do":"item","code":"NUTS","name":"Nuts","price":"10.00","vat":"10","group":"Snaks"}
+{"do":"settings","section":"sale","value":{"returns_reprice":true}}
+{"do":"promotion","id":1,"name":"3 for 2","goods":{"groups":["Snaks"]},"offer":{"x_for_y":{"count":3,"paid":2}}}
+{"do":"settle"}
+{"do":"sell","code":"NUTS","quantity":"4"}
+{"do":"pay","id":"sale","tender":"cash","amount":"30.00"}
+{"do":"sell","code":"NUTS","quantity":"3"}
+{"do":"park"}
+{"do":"settle"}"#,
+        )
+        .await;
+        owner.send_json(Method::POST, "/api/v1/item-groups/rename", &json!({ "from": "Snaks", "to": "Snacks" })).await;
+        let recode = json!({ "from": "NUTS", "into": "N1", "kind": "new_code" });
+        owner.send_json(Method::POST, "/api/v1/item-merges", &recode).await;
+        shows(&owner, "/api/v1/promotions", "Snacks").await;
+        shop.run(
+            r#"{"do":"settle"}
+{"do":"return","of":"@sale","lines":[{"line":1,"quantity":"1"}],"tender":"cash","approver":"9","expect":{"receipt.total":"10.00"}}
+{"do":"recall"}
+{"do":"pay","tender":"cash","amount":"30.00","expect":{"receipt.total":"20.00","receipt.lines.0.code":"N1"}}"#,
+        )
+        .await;
+        shop.close().await;
+    });
+}
+
+#[test]
+fn past_margins_stay_with_the_supplier_of_their_day_and_costs_are_worked_out_again_on_a_page() {
+    in_system(async {
+        let (mut shop, stock, owner) = open().await;
+        enter(&stock, document(StockDocumentKind::Delivery, "S1", at("08:00"), &[("MILK", 9, "50.00")])).await;
+        let sale = "{\"do\":\"sell\",\"code\":\"MILK\"}\n{\"do\":\"pay\",\"tender\":\"cash\",\"amount\":\"100\"}\n{\"do\":\"settle\"}";
+        shop.run(sale).await;
+        shop.run(r#"{"do":"settle","at":"2026-06-02T08:00:00+03:00"}"#).await;
+        let farm = sandbox::books::supplier();
+        stock.put_supplier(stock::suppliers::Supplier { name: "Farm".to_owned(), ..farm }).await.unwrap();
+        let terms = stock::setup::SupplyTerms { supplier: Some("2".to_owned()), ..Default::default() };
+        stock.put_terms("", "MILK", terms).await.unwrap();
+        shop.run(sale).await;
+
+        let margins = "/api/v1/reports/stock_margin?by=supplier&from=2026-06-01&to=2026-06-02";
+        let expected = json!([["Dairy & <Sons>", "50.00"], ["Farm", "50.00"]]);
+        let are_right = async || {
+            let rows = owner.json(margins).await;
+            let found =
+                Value::from_iter(rows.as_array().unwrap().iter().map(|row| json!([row["supplier"], row["cost"]])));
+            if found == expected { Ok(()) } else { Err(found.to_string()) }
+        };
+        until_ok("the margins", &are_right).await;
+
+        let spoil = "UPDATE stock_balance SET average = 1";
+        db::scratch::run(&sandbox::management::office(&mut shop).writer, spoil, []).await.unwrap();
+        owner.submit("/stock/periods", &[("do", "recompute")]).await;
+        shows(&owner, "/stock?store=S1&format=json", "\"350.00\"").await;
+        until_ok("the margins afterwards", &are_right).await;
         shop.close().await;
     });
 }

@@ -89,3 +89,20 @@ fn receipts_and_reports_follow_people_and_not_their_numbers() {
         shop.close().await;
     });
 }
+
+#[test]
+fn two_people_of_one_name_are_told_apart_by_their_numbers() {
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        shop.run(
+            r#"{"do":"operator","number":"7","name":"Zoë","pin":"7777","role":"cashier"}
+{"do":"operator","number":"8","name":"zoë","pin":"8888","role":"cashier"}
+{"do":"settle"}
+{"do":"sign_on","operator":"7","pin":"7777"}
+{"do":"lock"}
+{"do":"sell","code":"MILK","expect":{"ok":false,"error.text":"the till is locked by Zoë (7)"}}"#,
+        )
+        .await;
+        shop.close().await;
+    });
+}

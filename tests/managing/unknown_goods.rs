@@ -2,11 +2,16 @@
 
 use domain::ids::TillId;
 use domain::money::Money;
+use domain::stock::document::StockDocumentKind;
 use domain::vat::VatRate;
 use messages::v1::till::{GoodsTax, TillCommand, TillError, UnknownGoods};
-use sandbox::management::shows;
+use reqwest::Method;
+use sandbox::books::document;
+use sandbox::management::{between, shows};
+use sandbox::office::until_ok;
 use sandbox::shop::Shop;
-use sandbox::{PATIENCE, in_system};
+use sandbox::{PATIENCE, in_system, stock_room};
+use serde_json::json;
 
 const SOLD_ONCE: &str = "5012345678900";
 const ADDED: &str = "5012345678917";
@@ -55,6 +60,51 @@ fn an_item_that_is_added_at_a_till_without_its_line_reaches_every_till_and_the_i
         let item = [("is_new", "true"), ("name", "Fudge"), ("price", "3.50"), ("vat", "22"), ("unit", "pc")];
         owner.submit("/catalogue/edit", &[&item[..], &[("barcodes", SOLD_ONCE)]].concat()).await;
         assert!(!owner.page("/inbox").await.contains(SOLD_ONCE));
+        shop.close().await;
+    });
+}
+
+#[test]
+fn an_archived_item_comes_back_for_its_barcode_and_sales_for_an_amount_follow_their_group() {
+    in_system(async {
+        let (mut shop, stock, owner) = stock_room::open().await;
+        shop.run(
+            r#"{"do":"item","code":"OAT","name":"Oat bar","price":"3.00","vat":"22","group":"Snacks","barcodes":["5012345678917"]}
+{"do":"open_shift","till":2,"operator":"9","pin":"9999","float":"0"}"#,
+        )
+        .await;
+        let delivery = document(StockDocumentKind::Delivery, "S1", stock_room::at("08:00"), &[("OAT", 5, "1.00")]);
+        stock_room::enter(&stock, delivery).await;
+        owner.ask(Method::DELETE, "/api/v1/items/OAT").send().await.unwrap();
+        shop.run(r#"{"do":"settle"}"#).await;
+        assert!(between(&owner.page("/stock?store=S1").await, "Oat bar", "</tr>").contains("Archived"));
+
+        sell(&mut shop, 2, ADDED, Some("Flapjack")).await.unwrap();
+        sell(&mut shop, 2, SOLD_ONCE, None).await.unwrap();
+        shop.run("{\"do\":\"pay\",\"tender\":\"cash\",\"amount\":\"7.00\"}\n{\"do\":\"settle\"}").await;
+        shows(&owner, "/inbox", "sold an archived item").await;
+        assert_eq!(owner.json("/api/v1/items/OAT").await["price"], "3.50");
+        assert!(owner.try_page(&format!("/api/v1/items/{ADDED}")).await.is_none());
+        shows(&owner, "/api/v1/stock/levels?store=S1&item=OAT", "\"quantity\":\"4\"").await;
+
+        let rename = json!({ "from": "Snacks", "to": "Treats" });
+        owner.send_json(Method::POST, "/api/v1/item-groups/rename", &rename).await;
+        let by_group = "?by=group&from=2026-06-01&to=2026-06-01";
+        let sales = owner.json(&format!("/api/v1/reports/sales{by_group}")).await;
+        assert_eq!([&sales[0]["group"], &sales[0]["net"], &sales[1]], [&json!("Treats"), &json!("7.00"), &json!(null)]);
+        until_ok("the margin", async || {
+            let margins = owner.json(&format!("/api/v1/reports/stock_margin{by_group}")).await;
+            let row = ["group", "revenue", "revenue_without_cost"].map(|column| &margins[0][column]);
+            if row == ["Treats", "5.74", "2.87"] { Ok(()) } else { Err(margins.to_string()) }
+        })
+        .await;
+        assert!(owner.page("/receipts?group=Treats").await.contains("/receipts/S1/2/1"));
+
+        owner.ask(Method::DELETE, "/api/v1/items/OAT").send().await.unwrap();
+        let file = "code,name,price,vat\nOAT,Paint,9.00,22\n";
+        let report = owner.ask(Method::POST, "/api/v1/items/import").body(file).send().await.unwrap();
+        let report = report.text().await.unwrap();
+        assert!(report.contains("archived-code"), "{report}");
         shop.close().await;
     });
 }

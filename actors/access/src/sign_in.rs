@@ -87,7 +87,10 @@ impl PeopleTable {
     async fn waiter(&self, number: &str) -> Result<Option<Operator>, UserStoreError> {
         let Some(store) = &self.waiters_of else { return Ok(None) };
         let row = encoded::row(&self.database.reader, OPERATORS, number).await?;
-        Ok(row.and_then(|row| from_body::<Operator>(&row.body).ok()).filter(|operator| operator.works_in(store)))
+        let operator = row.and_then(|row| from_body::<Operator>(&row.body).ok());
+        let Some(operator) = operator.filter(|operator| operator.works_in(store)) else { return Ok(None) };
+        let name = program::staff::name_in_store(&self.database.reader, &operator, store).await?;
+        Ok(Some(Operator { name, ..operator }))
     }
 }
 

@@ -138,9 +138,13 @@ pub(crate) fn keys_of(stage: ScreenStage, shop: &ShopKeys) -> Vec<(String, &'sta
             &[("Enter", "key-choose"), ("F2", "key-add-item"), ("F3", "key-tax"), ("Esc", "key-back")]
         }
         ScreenStage::Customers => &[("Enter", "key-choose"), ("F2", "key-new-customer"), ("Esc", "key-back")],
-        ScreenStage::Receipts => {
-            &[("F8", "key-refund"), ("F6", "key-print"), ("F5", "key-gift-receipt"), ("F7", "key-correct")]
-        }
+        ScreenStage::Receipts => &[
+            ("F8", "key-refund"),
+            ("F6", "key-print"),
+            ("F5", "key-gift-receipt"),
+            ("F7", "key-correct"),
+            ("F4", "key-mail"),
+        ],
         ScreenStage::Back => &[
             ("+", "key-next"),
             ("*", "key-all"),

@@ -100,6 +100,8 @@ pub struct Screen {
 
     /// The receipt that was closed last, until the next key.
     pub(crate) closed: Option<Box<Receipt>>,
+    /// It is the address of that receipt's customer, or empty.
+    closed_email: String,
     pub(crate) waiting_reason: Option<Reason>,
     pub(crate) restored_read: bool,
     /// Why the till cannot start.

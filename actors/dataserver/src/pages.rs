@@ -1,7 +1,7 @@
 //! Pages of the catalogue, of the people at the tills and of the till settings, and their interface for machines.
 
 pub mod api;
-mod archive;
+pub(crate) mod archive;
 mod barcode_rules;
 mod bulk;
 pub mod catalogue;
@@ -131,6 +131,7 @@ fn routes() -> Vec<GuardedRoute> {
         post(archive::PATH, Some(ChangeCatalogue), |route| route.to(archive::restore)),
         get(products::PATH, Some(ViewCatalogue), |route| route.to(products::list)).for_stores(),
         get(products::PRODUCT, Some(ViewCatalogue), |route| route.to(products::page)).for_stores(),
+        post(products::PRODUCT, Some(ChangeCatalogue), |route| route.to(products::recode)),
         get(product_form::PATH, Some(ChangeCatalogue), |route| route.to(product_form::page)),
         post(product_form::PATH, Some(ChangeCatalogue), |route| route.to(product_form::submit)),
         get(barcode_rules::PATH, Some(ChangeCatalogue), |route| route.to(barcode_rules::page)),

@@ -49,7 +49,7 @@ pub fn register(
         context.tree.child(follower);
     }
     let change = PublisherHandle::of(&importer.publisher);
-    crate::unknown_barcodes::register(context, change.put_items.clone());
+    crate::unknown_barcodes::register(context, change.clone());
     let imports = importer.ports.imports.subscribe();
     let reader = context.database.reader.clone();
     let data = Arc::new(context.folder.clone());

@@ -3,8 +3,10 @@
 use std::time::Duration;
 
 use db::Executor;
-use domain::ids::StoreId;
+use domain::barcode;
+use domain::ids::{ItemCode, StoreId};
 use domain::item::Item;
+use domain::item::merge::{ItemMerge, MergeKind};
 use domain::money::Money;
 use domain::tax::TaxClassId;
 use futures_util::future::BoxFuture;
@@ -18,18 +20,19 @@ use messages::v1::catalogue::ITEMS;
 use messages::v1::document::{AUDIT_NOTED, AuditKind, Document};
 use program::feature::NodeContext;
 use runtime::clock::DAY_MS;
-use runtime::reference::ActorRef;
-use sea_orm::{DatabaseTransaction, DbErr};
+use sea_orm::{DatabaseConnection, DatabaseTransaction, DbErr};
 use serde::{Deserialize, Serialize};
 
+use crate::pages::PublisherHandle;
+use crate::publisher::edits::{EditRow, RowEdit};
+use crate::publisher::log::OnBehalfOf;
 use crate::requests::{PublishError, PutItems};
 
 /// The key is a barcode. Only the head office has this dataset, and the tills' documents fill it again after a restore.
 const DATASET: &str = "unknown_barcodes";
 /// The inbox names a barcode for this long, unless somebody deals with it sooner.
 const LISTED_MS: i64 = 14 * DAY_MS;
-/// The bell rings before the documents are committed.
-const COMMIT_TIME: Duration = Duration::from_millis(300);
+const PAUSE: Duration = Duration::from_millis(100);
 
 #[derive(Serialize, Deserialize)]
 pub(crate) struct UnknownBarcode {
@@ -51,6 +54,11 @@ pub(crate) enum BarcodeOutcome {
     ToPublish(Box<Item>),
     /// The item's row had this version, until somebody has looked after it.
     Published(u64),
+    /// The barcode was that of an archived item, which is on sale again at the cashier's price.
+    BroughtBack {
+        code: ItemCode,
+        version: u64,
+    },
 }
 
 struct BarcodeCollector {
@@ -120,6 +128,9 @@ pub(crate) async fn waiting(db: &dyn Executor, limit: usize) -> Result<Vec<Unkno
             BarcodeOutcome::Published(version) => {
                 encoded::row_version(db, ITEMS, &unknown.barcode).await? == Some(version)
             }
+            BarcodeOutcome::BroughtBack { ref code, version } => {
+                encoded::row_version(db, ITEMS, &code.0).await? == Some(version)
+            }
             _ => !is_known(db, &unknown.barcode).await?,
         };
         waiting.extend(needs_somebody.then_some(unknown));
@@ -127,22 +138,51 @@ pub(crate) async fn waiting(db: &dyn Executor, limit: usize) -> Result<Vec<Unkno
     Ok(waiting)
 }
 
-pub(crate) fn register(context: &mut NodeContext, publisher: ActorRef<PutItems>) {
+/// Returns the archived item that had this barcode, unless it was sold by another measure.
+async fn archived_with(db: &DatabaseConnection, barcode: &str) -> Result<Option<Item>, DbErr> {
+    let key = barcode::key(barcode);
+    let has_it = |item: &Item| item.code.0 == barcode || item.barcodes.iter().any(|own| barcode::key(own) == key);
+    let archived = crate::pages::archive::matching(db, |item| has_it(item) && item.unit.is_piece()).await?;
+    Ok(archived.into_iter().next().map(|archived| archived.item))
+}
+
+/// An archived item comes back in place of a duplicate, and takes over what the till has sold under the barcode.
+async fn publish(db: &DatabaseConnection, publisher: &PublisherHandle, added: &Item) -> anyhow::Result<BarcodeOutcome> {
+    let archived = archived_with(db, &added.code.0).await?.map(|item| Item { price: added.price, ..item });
+    let items = [added.clone()].into_iter().chain(archived.clone()).collect();
+    let published = match publisher.put_items.ask(PutItems { items }).await? {
+        Ok(published) => published,
+        Err(PublishError::Invalid(_)) => return Ok(BarcodeOutcome::SoldForAmount),
+        Err(error) => return Err(error.into()),
+    };
+    let Some(Item { code, .. }) = archived else { return Ok(BarcodeOutcome::Published(published.version)) };
+    if code != added.code {
+        let merge = ItemMerge { from: added.code.clone(), into: code.clone(), kind: MergeKind::Duplicate };
+        let message = EditRow { expected: None, edit: RowEdit::MergeItem(merge) };
+        match publisher.edit_row.ask(OnBehalfOf { author: String::new(), message }).await? {
+            Ok(_) | Err(PublishError::Invalid(_)) => {}
+            Err(error) => return Err(error.into()),
+        }
+    }
+    let version = encoded::row_version(db, ITEMS, &code.0).await?.unwrap_or_default();
+    Ok(BarcodeOutcome::BroughtBack { code, version })
+}
+
+pub(crate) fn register(context: &mut NodeContext, publisher: PublisherHandle) {
     let arrived = Notifier::default();
     context.apply.add(std::sync::Arc::new(BarcodeCollector { arrived: arrived.clone() }));
     let database = context.database.clone();
     let clock = context.clock.clone();
-    let task = program::follower::follower("catalogue/unknown-barcodes", &arrived, COMMIT_TIME, async move || {
-        tokio::time::sleep(COMMIT_TIME).await;
+    let task = program::follower::follower("catalogue/unknown-barcodes", &arrived, PAUSE, async move || {
+        // The bell rings within the documents' transaction, which holds this lock until it ends.
+        let waiting = database.begin().await?;
+        datasets::create_and_lock(&waiting, DATASET).await?;
+        waiting.rollback().await?;
         for mut unknown in all(&database.reader).await? {
             let key = unknown.barcode.clone();
             let row = match &unknown.outcome {
                 BarcodeOutcome::ToPublish(item) if !is_known(&database.reader, &key).await? => {
-                    unknown.outcome = match publisher.ask(PutItems { items: vec![(**item).clone()] }).await? {
-                        Ok(published) => BarcodeOutcome::Published(published.version),
-                        Err(PublishError::Invalid(_)) => BarcodeOutcome::SoldForAmount,
-                        Err(error) => return Err(error.into()),
-                    };
+                    unknown.outcome = Box::pin(publish(&database.reader, &publisher, item)).await?;
                     Some(to_body(&unknown))
                 }
                 BarcodeOutcome::ToPublish(_) => None,

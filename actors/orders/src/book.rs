@@ -14,9 +14,10 @@ use runtime::clock::Clock;
 use sea_orm::{DatabaseTransaction, DbErr};
 use serde::Serialize;
 
-use crate::ports::{CustomerFinder, OwedUntil, StockOnHand};
+use crate::ports::{OwedUntil, StockOnHand};
 use crate::records::{self, OrderStage};
 use crate::{customers, reservations};
+use program::customers::CustomerFinder;
 
 #[derive(Debug)]
 pub enum OrderBookError {

@@ -1,30 +1,17 @@
 //! Ties orders to their customers. An order has its own copy of the name and the contacts, for its papers and for
 //! searches. A till sends only the id, so the copy is filled in here, and it goes when the customer is erased.
 
-use std::time::Duration;
-
+use db::QueryExt;
 use db::trail::Redo;
-use db::{QueryExt, node_settings};
-use domain::customer::{CustomerRecord, new_id};
 use domain::customer_order::{CustomerOrder, OrderCustomer};
 use domain::validation_error;
-use link::datasets::encoded;
-use link::notifier::Notifier;
-use messages::v1::catalogue::CUSTOMERS;
-use program::customers::{self, by_number};
-use runtime::periodic_task::PeriodicTask;
-use runtime::spec::ChildSpec;
+use program::customers::{by_number, found_or_added};
 use sea_orm::{DatabaseTransaction, DbErr};
 use serde_json::{Value, json};
-use uuid::Uuid;
 
 use crate::book::{OrderBook, OrderBookError};
 use crate::{RECOVERY, records};
 
-/// This setting has the version of the customers up to which orders have followed them.
-const CURSOR: &str = "orders_follow_customers";
-const CHANGES_AT_ONCE: u64 = 1_000;
-const PAUSE: Duration = Duration::from_millis(50);
 /// An order with a customer has this key until the accounts have published them.
 const UNPUBLISHED: &str = "";
 
@@ -76,50 +63,27 @@ pub(crate) async fn identify(
     if !customer.id.is_empty() {
         let record = by_number(db, &customer.id).await?.record;
         customer.fill_from(&record.ok_or_else(|| validation_error!("customer", "bad-customer", given = customer.id))?);
-    } else if let Some(id) = found {
-        customer.id = id;
     } else {
-        let new = CustomerRecord::new(new_id(Uuid::now_v7()), customer.name.clone(), customer.to_contact());
-        customer.id.clone_from(&new.id);
-        customers::add(db, &[new]).await?;
+        customer.id = found_or_added(db, found, &customer.name, customer.to_contact()).await?;
     }
     Ok(())
 }
 
 impl OrderBook {
-    pub(crate) fn customer_follower(self, published: &Notifier) -> ChildSpec<PeriodicTask> {
-        program::follower::follower("orders/customers", published, PAUSE, async move || {
-            while self.follow_customers().await? {}
-            Ok::<(), DbErr>(())
-        })
+    /// Names the orders that have arrived before their customers, and erases those of the customers with these ids.
+    pub(crate) async fn follow_customers(&self, erased: Vec<&str>) -> Result<(), DbErr> {
+        self.name_waiting().await?;
+        self.save_again("customer", erased).await
     }
 
-    /// Returns whether more changes may wait.
-    async fn follow_customers(&self) -> Result<bool, DbErr> {
-        let reader = &self.database.reader;
-        let followed: u64 = node_settings::read(reader, CURSOR).await?;
-        let changes = encoded::changes(reader, CUSTOMERS, followed, CHANGES_AT_ONCE).await?;
-        let Some(reached) = changes.last().map(|change| change.version) else { return Ok(false) };
-
-        // A customer who is gone was erased, or merged into one with another key.
-        let gone = Vec::from_iter(changes.iter().filter(|change| change.deleted).map(|change| change.key.as_str()));
-        self.save_again([UNPUBLISHED].into_iter().chain(gone.iter().copied()).collect()).await?;
-        node_settings::write(&self.database.writer, CURSOR, &reached).await?;
-        if !gone.is_empty() {
-            self.database.wipe_log().await;
-        }
-        Ok(true)
-    }
-
-    /// Names the orders that have arrived before their customers.
     pub(crate) async fn name_waiting(&self) -> Result<(), DbErr> {
-        self.save_again(vec![UNPUBLISHED]).await
+        self.save_again("customer_key", vec![UNPUBLISHED]).await
     }
 
-    /// Makes the orders with these customers' keys follow their records.
-    async fn save_again(&self, keys: Vec<&str>) -> Result<(), DbErr> {
+    /// Makes the orders that have one of `values` in `column` follow their customers' records.
+    async fn save_again(&self, column: &str, values: Vec<&str>) -> Result<(), DbErr> {
         let mut filter = db::filter::SqlFilter::default();
-        filter.among("customer_key", Some(keys));
+        filter.among(column, Some(values));
         let select = db::sql(format!("SELECT id FROM customer_order WHERE {}", filter.sql), filter.values);
         let ids: Vec<String> = select.fetch_column(&self.database.reader).await?;
         for id in ids.iter().filter_map(|id| id.parse().ok()) {

@@ -182,7 +182,13 @@ pub(crate) async fn find_receipt(
     typed: &str,
 ) -> Result<Receipt, OrderBookError> {
     let mut stored = None;
-    for key in [typed.to_owned(), typed.to_uppercase()].iter().filter_map(|text| ReceiptKey::parse(text)) {
+    let mut numbers = vec![typed.to_owned(), typed.to_uppercase()];
+    // A till shows "2-117", which is enough for somebody who has one store.
+    let directory = program::directory::read_business(db).await?;
+    if let [only] = Vec::from_iter(directory.store_codes().filter(|store| stores.has(store)))[..] {
+        numbers.push(format!("{only}/{typed}"));
+    }
+    for key in numbers.iter().filter_map(|text| ReceiptKey::parse(text)) {
         stored = stored.or(receipts::find(db, &key).await?);
     }
     let receipt = stored.filter(|stored| stored.kind.is_closed()).map(|stored| stored.decode()).transpose();

@@ -48,8 +48,9 @@ use web::texts::Texts;
 use crate::book::OrderBook;
 pub use crate::book::OrderBookError;
 use crate::inquiries::UPSTREAM_TIMEOUT;
-use crate::ports::{CustomerFinder, OwedUntil, StockOnHand};
+use crate::ports::{OwedUntil, StockOnHand};
 pub use crate::pricing::OrderRequest;
+use program::customers::{CustomerFinder, erasure_follower};
 
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "orders",
@@ -78,7 +79,6 @@ pub fn register(
     on_hand: StockOnHand,
     owed_until: OwedUntil,
     find_customer: CustomerFinder,
-    published: &link::notifier::Notifier,
 ) -> Registration {
     let book = OrderBook {
         database: context.database.clone(),
@@ -90,7 +90,10 @@ pub fn register(
         find_customer,
     };
     context.tree.group("orders", Strategy::OneForOne).child(book.clone().history_task());
-    context.tree.child(book.clone().customer_follower(published));
+    let naming = book.clone();
+    let customers =
+        erasure_follower(context, "orders/customers", async move |erased| Ok(naming.follow_customers(erased).await?));
+    context.tree.child(customers);
     let following = book.clone();
     let goods = goods_follower(context, "orders/goods", async move |change| Ok(following.follow_goods(change).await?));
     context.tree.child(goods);

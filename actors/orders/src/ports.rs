@@ -1,10 +1,8 @@
 //! What other features do for this one. The head office joins them to it.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use db::Executor;
-use domain::customer::Contact;
 use domain::ids::ReceiptId;
 use domain::money::Money;
 use domain::quantity::Quantity;
@@ -18,7 +16,3 @@ pub type StockOnHand =
 /// Returns what a customer, by their number, still owes for a sale and those before it. It is `None` until the
 /// accounts know the sale.
 pub type OwedUntil = for<'a> fn(&'a dyn Executor, u64, ReceiptId) -> BoxFuture<'a, Result<Option<Money>, DbErr>>;
-
-/// Returns the id of the customer who has one of these phones, or else this mail address. It is `None` also while the
-/// accounts cannot be asked.
-pub type CustomerFinder = Arc<dyn Fn(Contact) -> BoxFuture<'static, Option<String>> + Send + Sync>;

@@ -44,10 +44,7 @@ pub fn forward_new_customers(context: &mut NodeContext, upstream: ActorRef<Quest
 
 /// Returns the id of the customer who has one of the phones, or else the mail address.
 pub async fn find_id(root: LedgerHandle<Root>, contact: Contact) -> Option<String> {
-    let found = root.ask(Vec::new(), move |root, _| {
-        let by_phone = contact.phones.iter().find_map(|number| root.owner_of_number(number));
-        by_phone.or_else(|| root.with_email(&contact.email).next())?.record().map(|record| record.id)
-    });
+    let found = root.ask(Vec::new(), move |root, _| root.with_contact(&contact)?.record().map(|record| record.id));
     found.await.ok().flatten()
 }
 

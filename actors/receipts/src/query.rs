@@ -90,7 +90,6 @@ impl ReceiptSearchQuery {
                 .or(non_empty(&self.tender).filter(|word| from_word::<TenderKind>(word).is_none()))
                 .map(str::to_owned),
             vat: cell::optional("vat", &self.vat, |text| text.parse().or_else(|_| cell::vat(text)))?,
-            group: non_empty(&self.group).map(str::to_owned),
             ..ReceiptFilter::default()
         };
         let start = SearchCursor {
@@ -100,7 +99,7 @@ impl ReceiptSearchQuery {
         Ok(ReceiptSearch { filter, start })
     }
 
-    /// Adds the store, the cashier, the customer and the item to `filter`. The caller has checked that a chosen store is visible.
+    /// Adds the store, the cashier, the customer, the group and the item to `filter`. The caller has checked that a chosen store is visible.
     pub(crate) async fn resolve_names(
         &self,
         db: &DatabaseConnection,
@@ -116,6 +115,9 @@ impl ReceiptSearchQuery {
         }
         if let Some(customer) = non_empty(&self.customer) {
             filter.customers = Some(program::customers::numbers_of(db, customer).await?);
+        }
+        if let Some(group) = non_empty(&self.group) {
+            filter.groups = Some(program::items::group_history(db).await?.names_of(group));
         }
         if let Some(item) = non_empty(&self.item) {
             filter.goods = Some(item_filter(db, item).await?);

@@ -82,8 +82,8 @@ pub(crate) struct ReceiptFilter {
     /// It is the id or the name of a way to pay that the owner has named.
     pub(crate) way: Option<String>,
     pub(crate) vat: Option<VatRate>,
-    /// As it was when the item was sold.
-    pub(crate) group: Option<String>,
+    /// A line was sold in a group with one of these names.
+    pub(crate) groups: Option<Vec<String>>,
 }
 
 /// Where a search starts: at the receipts of `day` that are before `before_ms`.
@@ -185,7 +185,7 @@ impl ReceiptFilter {
             self.customers.as_ref().map(|numbers| SearchClause::ending_like(IndexField::Customer, numbers)),
             self.tender.map(|tender| SearchClause::one_of(IndexField::Tender, [tender.name()])),
             self.vat.map(|rate| SearchClause::one_of(IndexField::Vat, [rate.number()])),
-            self.group.as_ref().map(|group| SearchClause::one_of(IndexField::Group, [group])),
+            self.groups.as_ref().map(|groups| SearchClause::one_of(IndexField::Group, groups)),
             self.goods.as_ref().map(|goods| match goods {
                 ItemFilter::Codes(codes) => SearchClause::item_codes(codes),
                 ItemFilter::Text(words) => SearchClause::item_words(words),
@@ -200,7 +200,8 @@ impl ReceiptFilter {
             Some(ItemFilter::Codes(codes)) if codes.len() == 1 => codes.first(),
             _ => None,
         };
-        let texts = [code, self.card.as_ref(), self.group.as_ref()].into_iter().flatten().map(String::as_str);
+        let group = self.groups.as_ref().filter(|groups| groups.len() == 1).map(|groups| &groups[0]);
+        let texts = [code, self.card.as_ref(), group].into_iter().flatten().map(String::as_str);
         // The forms of one phone differ in what stands before its national digits.
         let only_number = self.customers.as_ref().filter(|numbers| numbers.len() == 1).map(|numbers| &numbers[0]);
         let customer = only_number.map(|number| {
@@ -244,7 +245,10 @@ impl ReceiptFilter {
             && self.way.as_ref().is_none_or(|sought| ways.any(|way| way.id == *sought || way.name == *sought))
             && self.account.is_none_or(|account| posts_to(receipt, account))
             && self.vat.is_none_or(|rate| lines().any(|line| has_rate(line, rate)))
-            && (self.group.is_none() || lines().any(|line| line.group == self.group))
+            && self
+                .groups
+                .as_ref()
+                .is_none_or(|groups| lines().flat_map(|line| &line.group).any(|it| groups.contains(it)))
             && (self.goods.is_none() || lines().any(is_goods))
     }
 }

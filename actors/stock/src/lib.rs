@@ -22,6 +22,7 @@ mod closing;
 pub mod commands;
 pub mod debts;
 pub mod documents;
+mod former_suppliers;
 mod invoice;
 mod item_form;
 mod leaps;
@@ -47,6 +48,7 @@ pub mod sales;
 pub mod scans;
 mod settings;
 pub mod setup;
+mod stale_costs;
 mod stores;
 pub mod suppliers;
 mod vat_book;
@@ -108,7 +110,9 @@ pub fn register(context: &mut NodeContext, ports: StockPorts, follows: bool) -> 
     let stock = Stock::new(context.database.clone(), context.clock.clone()).publishing_to(context.events.clone());
     StockAnswers { stock: stock.clone(), reservations: ports.reservations.clone() }.route(&mut context.requests);
     recovery::take_part(context, &stock);
-    let backend = StockBackend { stock, ports, mailer: context.mailer.clone(), trail: context.trail.clone() };
+    let costs_asked = link::notifier::Notifier::default();
+    let backend =
+        StockBackend { stock, ports, costs_asked, mailer: context.mailer.clone(), trail: context.trail.clone() };
     pages::relay::serve(context, backend.clone());
     if follows {
         let follower = SalesFollower::new(backend.stock.clone(), context.partitions.clone());
@@ -122,6 +126,9 @@ pub fn register(context: &mut NodeContext, ports: StockPorts, follows: bool) -> 
         let stock = backend.stock.clone();
         let goods = goods_follower(context, "stock/goods", async move |change| Ok(stock.follow_goods(change).await?));
         context.tree.child(goods);
+        let stock = backend.stock.clone();
+        let costs = async move || stale_costs::recompute(&stock).await;
+        context.tree.child(program::follower::follower("stock/costs", &backend.costs_asked, ROUND_PAUSE, costs));
     }
     Ok(Some(pages::at_office(backend).with_list(pages::SUPPLIER_AREA)))
 }

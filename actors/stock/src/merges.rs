@@ -80,6 +80,14 @@ impl Stock {
         self.index_catalogue().await?;
         match change {
             GoodsChange::Group(rename) => self.follow_rename(rename).await,
+            // The index still has archived variants under the old code.
+            GoodsChange::Product(recode) => {
+                let update = "UPDATE stock_item SET product = $1 WHERE product = $2";
+                Ok(db::sql(update, values![&recode.code, &recode.product])
+                    .execute(&self.database.writer)
+                    .await
+                    .map(drop)?)
+            }
             GoodsChange::Item(merge) => {
                 // A restore brings back the merge itself, and all of this is then done again.
                 self.unlisted().merge_recipes(merge).await?;
@@ -175,12 +183,14 @@ async fn merge_terms(transaction: &DatabaseTransaction, merge: &ItemMerge) -> Re
         "UPDATE stock_terms SET item = $1 WHERE item = $2 AND store NOT IN (SELECT store FROM stock_terms WHERE item = $1)",
         "UPDATE stock_offer SET item = $1 WHERE item = $2 \
          AND supplier NOT IN (SELECT supplier FROM stock_offer WHERE item = $1)",
+        "UPDATE stock_former_supplier SET item = $1 WHERE item = $2 \
+         AND NOT EXISTS (SELECT 1 FROM stock_former_supplier WHERE item = $1)",
         "UPDATE stock_article SET item = $1 WHERE item = $2",
     ];
     for statement in statements {
         db::sql(statement, values![&merge.into.0, &merge.from.0]).execute(transaction).await?;
     }
-    for table in ["stock_terms", "stock_offer"] {
+    for table in ["stock_terms", "stock_offer", "stock_former_supplier"] {
         db::sql(format!("DELETE FROM {table} WHERE item = $1"), values![&merge.from.0]).execute(transaction).await?;
     }
     Ok(())

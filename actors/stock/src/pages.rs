@@ -121,6 +121,8 @@ const RELAYED_TABS: usize = 10;
 pub(crate) struct StockBackend {
     pub(crate) stock: Stock,
     pub(crate) ports: StockPorts,
+    /// It is rung when stores wait to be computed again.
+    pub(crate) costs_asked: link::notifier::Notifier,
     pub(crate) mailer: Mailer,
     pub(crate) trail: TrailWriter,
 }

@@ -4,7 +4,6 @@
 //! lost.
 
 mod history;
-pub(crate) mod late_recipes;
 pub(crate) mod setup;
 
 use std::collections::BTreeSet;
@@ -152,7 +151,7 @@ pub(crate) fn take_part(context: &NodeContext, stock: &Stock) {
         let outcome = outcome_of(result)?;
         // A store is computed once for all the recipes that have come late.
         if is_step && count_waiting_steps(reader, REDO).await? == 1 {
-            Box::pin(late_recipes::recompute(&stock)).await?;
+            Box::pin(crate::stale_costs::recompute(&stock)).await?;
         }
         // The clock may have been put right only after the last step.
         if let Some(leap) = ClockGuard::recent_leap()

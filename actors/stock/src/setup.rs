@@ -20,7 +20,6 @@ use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter, Que
 use web::rights::StoreScope;
 
 use crate::documents::review;
-use crate::recovery::late_recipes;
 use crate::recovery::setup::{SetupStep, recipe_changes};
 use crate::rows::{KEYS_MAX, in_keys, row, values};
 use crate::rules::recipe::{Recipe, Recipes};
@@ -281,7 +280,9 @@ impl Stock {
     /// Sets the terms of a store, or with an empty `store` those of the chain. The price stays.
     pub async fn put_terms(&self, store: &str, item: &str, terms: SupplyTerms) -> Result<(), StockError> {
         check_terms(item, &terms)?;
-        let transaction = self.begin().await?.transaction;
+        let change = self.begin().await?;
+        crate::former_suppliers::keep(&change, store, item, terms.supplier.as_deref()).await?;
+        let transaction = change.transaction;
         let pack = terms.pack.map(Quantity::thousandths);
         let least = terms.least.map(Quantity::thousandths);
         bulk::write(&transaction, &TERMS, values![store, item, terms.supplier.clone(), pack, least]).await?;
@@ -318,7 +319,7 @@ impl Stock {
     ) -> Result<(), StockError> {
         let StockTransaction { transaction, now, .. } = self.begin().await?;
         if let Some(from_ms) = from_ms {
-            late_recipes::note_stale_stores(&transaction, from_ms).await?;
+            crate::stale_costs::note_stale_stores(&transaction, from_ms).await?;
         }
         let from_ms = from_ms.unwrap_or(now.timestamp_millis());
         let mut recipes = Recipes::default();

@@ -236,6 +236,15 @@ impl Catalogue {
         Ok(self.items(&[(rows::CODE, &code.0)]).await?.pop())
     }
 
+    /// Returns the item that has this code, or has taken it over as a barcode in a merge.
+    pub(crate) async fn by_former_code(&self, code: &ItemCode) -> Result<Option<Item>, DbErr> {
+        if let Some(item) = self.by_code(code).await? {
+            return Ok(Some(item));
+        }
+        let mut found = self.items(&[(rows::BARCODE, &code.0)]).await?;
+        Ok(found.pop().filter(|_| found.is_empty()))
+    }
+
     /// Returns a section of the till settings: the store's own, else the chain's, else the default.
     pub fn section<S: SettingsSection>(&self, store: &StoreId) -> Arc<S> {
         let settings = self.shared.settings.read().unwrap_or_else(PoisonError::into_inner).clone();

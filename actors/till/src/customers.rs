@@ -66,6 +66,11 @@ pub(crate) async fn by_number(till_state: &TillState, number: &str) -> Result<Op
     Ok(found.pop().filter(|_| found.is_empty()))
 }
 
+/// Returns the customer whom a receipt names. Papers and lists do without one who cannot be read.
+pub(crate) async fn of_receipt(till_state: &TillState, number: Option<&str>) -> Option<CustomerRecord> {
+    Box::pin(by_number(till_state, number?)).await.ok()?
+}
+
 /// Returns what a receipt carries for a card or a phone that was scanned or typed.
 pub(crate) async fn number_on_receipt(till_state: &TillState, typed: &str) -> Result<String, TillError> {
     let digits = customer_digits(typed).map_err(refused)?;

@@ -2,11 +2,14 @@
 
 use std::time::Duration;
 
+use domain::ids::ReceiptId;
 use domain::sale_error::SaleError;
 use link::requests::MailReceiptRpc;
+use messages::v1::receipt::Receipt;
 use messages::v1::requests::{MailReceiptOutcome, MailReceiptRequest};
 use messages::v1::till::{TillError, TillReply};
 
+use crate::returns::finding;
 use crate::storage::store;
 use crate::till_state::{TillState, read_error, refused};
 use crate::upstream::ask;
@@ -22,7 +25,19 @@ pub(crate) async fn mail_receipt(
 ) -> Result<TillReply, TillError> {
     till_state.signed_on()?;
     let receipt = store::closed_or_last(&till_state.database.reader, sequence).await.map_err(read_error)?;
-    let receipt = receipt.ok_or_else(|| refused(SaleError::NothingToPrint))?;
+    send(till_state, receipt.ok_or_else(|| refused(SaleError::NothingToPrint))?, &to).await
+}
+
+pub(crate) async fn mail_copy(till_state: &TillState, of: ReceiptId, to: String) -> Result<TillReply, TillError> {
+    till_state.signed_on()?;
+    let receipt = match store::receipt(&till_state.database.reader, of).await.map_err(read_error)? {
+        Some(own) => own,
+        None => finding::sale(till_state, of).await?.receipt,
+    };
+    send(till_state, receipt, &to).await
+}
+
+async fn send(till_state: &TillState, receipt: Receipt, to: &str) -> Result<TillReply, TillError> {
     if till_state.settings.training {
         return Err(refused(SaleError::Training));
     }

@@ -293,6 +293,9 @@ impl Handle<TillCommand> for Till {
         let receipt_before = self.till_state.uid();
         let result = self.execute(command).await;
         self.accounts.read_record(&self.till_state).await;
+        if self.views.is_some() && self.till_state.receipt().is_none() {
+            self.dialogue.lacking_rights = Box::pin(self.till_state.lacking_rights()).await;
+        }
         self.show();
         self.till_state.ask_store_time(scope);
         Box::pin(self.till_state.report_wrong_clock()).await;

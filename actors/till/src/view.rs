@@ -20,12 +20,14 @@ fn place(till_state: &TillState) -> Box<PlaceShown> {
     let directory = till_state.catalogue.directory();
     let address = TillAddress { store: till_state.settings.store.clone(), till: till_state.settings.till };
     let store = directory.profile(&address.store);
+    let lists_in_use = directory.price_lists.iter().filter(|(_, list)| !list.is_archived);
     Box::new(PlaceShown {
         store_name: directory.stores.contains_key(&address.store).then_some(store.name),
         till_name: directory.till_name(&address).map(str::to_owned),
         country: store.country.map(|country| country.code.clone()),
         currency: store.currency.map(|currency| currency.code.clone()),
         language: store.language,
+        price_lists: lists_in_use.map(|(id, list)| (id.clone(), list.name.clone())).collect(),
     })
 }
 
@@ -63,6 +65,7 @@ impl Till {
             store: till_state.settings.store.clone(),
             till: till_state.settings.till,
             operator: status.operator.as_ref().map(|operator| operator.name.clone()),
+            lacking_rights: dialogue.lacking_rights.clone(),
             shift: status.shift.as_ref().map(|shift| shift.number),
             float_left: till_state.status().float_left,
             shift_expired: self.devices.is_shift_expired(till_state),

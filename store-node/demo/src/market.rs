@@ -152,6 +152,9 @@ impl Market {
         let Some((country, tax_rules)) = self.country().zip(self.tax_rules()) else { return Ok(()) };
         publish(chain, &tax_rules).await?;
         publish(chain, &defaults::cash_rules(country)).await?;
+        if self == Market::Britain {
+            publish(chain, &defaults::limited_roles(country)).await?;
+        }
         publish(chain, &defaults::entry_limits(country)).await
     }
 

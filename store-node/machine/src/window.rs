@@ -102,6 +102,7 @@ impl TerminalWindow {
             store,
             till,
             operator: None,
+            lacking_rights: Default::default(),
             shift: None,
             shift_expired: false,
             shift_overdue: false,

@@ -12,6 +12,7 @@ mod cluster;
 mod console;
 mod counter;
 mod estate;
+mod finding_customers;
 mod kitchen;
 mod ledger;
 mod online_orders;
@@ -42,12 +43,13 @@ use table::Table;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-const NAMES: [&str; 27] = [
+const NAMES: [&str; 28] = [
     "till",
     "ledger",
     "screen",
     "touch",
     "catalogue",
+    "customers",
     "replay",
     "backlog",
     "backups",
@@ -91,6 +93,7 @@ fn main() {
             "screen" => system.block_on(screen::measure(&mut table)),
             "touch" => system.block_on(touch::measure(&mut table)),
             "catalogue" => system.block_on(catalogue::measure(&mut table)),
+            "customers" => system.block_on(finding_customers::measure(&mut table)),
             "replay" => system.block_on(replay::measure(&mut table)),
             "backlog" => system.block_on(backlog::measure(&mut table)),
             "backups" => system.block_on(backup_sizes::measure(&mut table)),

@@ -122,6 +122,7 @@ fn list_entry(row: &Model, receipt: &Receipt) -> ParkedReceipt {
         till: TillId(to_u32(row.till)),
         sequence: receipt.sequence,
         name: row.name.clone(),
+        customer: receipt.customer.clone(),
         at: receipt.at,
         total: Money::from_minor(row.total),
         lines: to_u32(row.lines),

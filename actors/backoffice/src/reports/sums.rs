@@ -364,6 +364,7 @@ async fn joined(
     by: &str,
 ) -> Result<BTreeMap<String, SalesSums>, DbErr> {
     let mut joined = BTreeMap::<String, SalesSums>::new();
+    let history = program::items::group_history(database).await?;
     let mut rest = items.into_iter().peekable();
     while rest.peek().is_some() {
         let part = Vec::from_iter(rest.by_ref().take(ITEMS_AT_ONCE));
@@ -373,7 +374,8 @@ async fn joined(
             let item = known.remove(&code);
             let key = match by {
                 "group" => {
-                    let of_amount = code.strip_prefix(domain::item::AMOUNT_CODE_PREFIX).map(str::to_owned);
+                    let of_amount =
+                        code.strip_prefix(domain::item::AMOUNT_CODE_PREFIX).map(|group| history.current(group));
                     item.and_then(|item| item.group).or(of_amount).unwrap_or_default()
                 }
                 "brand" => item.and_then(|item| item.brand).unwrap_or_default(),

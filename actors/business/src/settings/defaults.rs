@@ -27,7 +27,7 @@ fn guarded_cash_rules(country: &Country) -> CashRules {
     CashRules { difference_max: country.cash.difference_max, ..cash_rules(country) }
 }
 
-pub(super) fn limited_roles(country: &Country) -> Roles {
+pub fn limited_roles(country: &Country) -> Roles {
     let limit = country.limits.cashier_max;
     let cashier = Permissions { voids_max: limit, payout_max: limit, ..Permissions::cashier() };
     let returns_without_receipt_max = Money::from_minor(SENIOR_LIMIT_TIMES * limit.minor());

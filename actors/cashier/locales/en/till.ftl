@@ -617,6 +617,7 @@ more-away = Take a break, or sign off
 more-x = The shift so far
 more-train = Practise without real money
 more-z = Count, cards and the safe
+more-supervisor = Supervisor
 float-was-left = The last shift left
 ask-cancel-exchange-what = The customer keeps the goods that were to come back. The sale stays.
 ask-correct-what = The sale is returned and rung up again. How is it to be paid?

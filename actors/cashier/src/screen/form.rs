@@ -3,7 +3,7 @@
 use chrono::NaiveDate;
 use domain::customer::{Contact, CustomerRecord};
 use domain::customer_order::OrderCustomer;
-use domain::ids::OperatorNumber;
+use domain::ids::{OperatorNumber, ReceiptId};
 use domain::money::Money;
 use domain::receipt::DiscountBy;
 use domain::receipt::fiscal::{Buyer, CorrectionBasis};
@@ -43,7 +43,7 @@ pub struct FormDialog {
     pub kind: FormKind,
     pub fields: Vec<DialogField>,
     pub at: usize,
-    /// It is the number of the order that the form is about, if any.
+    /// It is the number of the order or the id of the receipt that the form is about, if any.
     pub subject: String,
     /// The first field holds a proposal or a refused code, which the first key of a touch screen replaces.
     pub(super) is_replaceable: bool,
@@ -128,7 +128,8 @@ impl FormDialog {
 
     /// Whether the fields after the current one are only remarks, which most cashiers leave empty.
     pub(crate) fn is_at_last_question(&self) -> bool {
-        let has_enough = self.kind == FormKind::NewCustomer && self.fields[1..].iter().any(|it| !it.value.is_empty());
+        let is_past_name = self.at > 0 || self.fields.iter().skip(1).any(|field| !field.value.is_empty());
+        let has_enough = self.kind == FormKind::NewCustomer && is_past_name;
         has_enough || self.fields.iter().skip(self.at + 1).all(|field| field.label == "field-reason")
     }
 
@@ -206,7 +207,10 @@ impl FormDialog {
             }
             FormKind::Burn => TillCommand::Burn { points: Some(amount) },
             FormKind::Settle { made } => TillCommand::SettleConflict { made, reason },
-            FormKind::Mail => TillCommand::MailReceipt { sequence: None, to: reason },
+            FormKind::Mail => match self.subject.parse() {
+                Ok(uid) => TillCommand::MailCopy { of: ReceiptId(uid), to: reason },
+                Err(_) => TillCommand::MailReceipt { sequence: None, to: reason },
+            },
             FormKind::Attend(task) => TillCommand::SelfService(SelfServiceCommand::Attend { operator, pin, task }),
             FormKind::Mark => TillCommand::Answer(PromptAnswer::Mark(code)),
             FormKind::Stamp => TillCommand::Answer(PromptAnswer::Stamp(code)),
@@ -241,10 +245,10 @@ impl FormDialog {
         (self.kind == FormKind::OpenShift && !pin.is_empty()).then_some(TillCommand::CheckPin { operator, pin })
     }
 
-    /// A keyboard replaces only a proposed amount, because other proposals are corrected key by key.
-    fn clear_proposed_amount(&mut self) {
+    /// A keyboard replaces only a proposed amount or address, because other proposals are corrected key by key.
+    fn clear_proposal(&mut self) {
         let proposes_amount = matches!(self.kind, FormKind::Handover(_) | FormKind::Deposit | FormKind::RefundDeposit);
-        if proposes_amount && self.is_replaceable {
+        if (proposes_amount || self.kind == FormKind::Mail) && self.is_replaceable {
             self.clear();
         }
     }
@@ -325,13 +329,19 @@ fn accepts_char(kind: DialogFieldKind, c: char) -> bool {
 }
 
 impl Screen {
+    /// Returns the form that mails the last receipt. A released script types the whole address itself.
+    pub(super) fn mail_form(&self) -> FormDialog {
+        let is_offered = self.closed.is_some() && !self.scripted;
+        FormDialog::prefilled(FormKind::Mail, if is_offered { &self.closed_email } else { "" })
+    }
+
     pub(super) fn key_on_form(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
         let ScreenPage::Form(form) = &mut self.overlay.page else { return None };
         form.date_order = self.date_order;
         let is_part_of_payment =
             matches!(form.kind, FormKind::Gift { .. } | FormKind::Burn | FormKind::Buyer { is_on_payment: true });
         if matches!(key.code, KeyCode::Char(_)) && !self.scripted {
-            form.clear_proposed_amount();
+            form.clear_proposal();
         }
         let empty = form.fields.get(form.at).is_none_or(|field| field.value.is_empty());
         let step = if key.code == KeyCode::Esc && empty && !self.scripted { FormStep::Leave } else { form.key(key) };

@@ -12,7 +12,7 @@ use tui::input::ScreenEffect;
 use tui::key::{KeyCode, KeyEvent};
 use tui::navigation::moved;
 
-use super::{CashierOverlay, Confirmation, InfoDialog, Screen, ScreenPage};
+use super::{CashierOverlay, Confirmation, FormDialog, FormKind, InfoDialog, Screen, ScreenPage};
 
 pub(crate) const RECEIPT_SCOPES: [(ReceiptScope, &str); 4] = [
     (ReceiptScope::All, "receipts-all"),
@@ -36,6 +36,7 @@ pub struct ReceiptsDialog {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum ReceiptAction {
+    Mail,
     Copy,
     GiftReceipt,
     CorrectTender,
@@ -43,12 +44,18 @@ pub(crate) enum ReceiptAction {
 }
 
 impl ReceiptAction {
-    pub(crate) const ALL: [ReceiptAction; 4] =
-        [ReceiptAction::Copy, ReceiptAction::GiftReceipt, ReceiptAction::CorrectTender, ReceiptAction::Refund];
+    pub(crate) const ALL: [ReceiptAction; 5] = [
+        ReceiptAction::Mail,
+        ReceiptAction::Copy,
+        ReceiptAction::GiftReceipt,
+        ReceiptAction::CorrectTender,
+        ReceiptAction::Refund,
+    ];
 
     /// Returns the number of its function key.
     pub(crate) fn key(self) -> u8 {
         match self {
+            ReceiptAction::Mail => 4,
             ReceiptAction::Copy => 6,
             ReceiptAction::GiftReceipt => 5,
             ReceiptAction::CorrectTender => 7,
@@ -60,7 +67,7 @@ impl ReceiptAction {
         let is_own = receipt.till == view.till;
         let is_sale = receipt.kind == ReceiptKind::Sale;
         match self {
-            ReceiptAction::Copy => is_own || is_sale,
+            ReceiptAction::Mail | ReceiptAction::Copy => is_own || is_sale,
             ReceiptAction::CorrectTender => is_own && is_sale && Some(receipt.shift) == view.shift,
             ReceiptAction::GiftReceipt | ReceiptAction::Refund => is_sale && !receipt.moves_only_money(),
         }
@@ -71,8 +78,12 @@ impl ReceiptsDialog {
     /// Returns the name of the receipt's customer, or the end of a number that belongs to nobody.
     pub fn customer_of(&self, receipt: &Receipt) -> Option<String> {
         let number = receipt.customer.as_deref()?;
-        let known = self.customers.iter().find(|customer| customer.has_number(number) && !customer.name.is_empty());
-        Some(known.map_or_else(|| masked(number), |customer| customer.name.clone()))
+        Some(self.record_of(receipt).map_or_else(|| masked(number), |customer| customer.name.clone()))
+    }
+
+    fn record_of(&self, receipt: &Receipt) -> Option<&CustomerRecord> {
+        let number = receipt.customer.as_deref()?;
+        self.customers.iter().find(|customer| customer.has_number(number) && !customer.name.is_empty())
     }
 
     pub(crate) fn chosen(&self) -> Option<&Receipt> {
@@ -140,6 +151,13 @@ impl Screen {
 
     fn act_on_receipt(&mut self, action: ReceiptAction, receipt: Box<Receipt>) -> Option<ScreenEffect> {
         match action {
+            ReceiptAction::Mail => {
+                let ScreenPage::Receipts(dialog) = &self.overlay.page else { return None };
+                let email = dialog.record_of(&receipt).map_or("", |customer| &customer.contact.email);
+                let mut form = FormDialog::prefilled(FormKind::Mail, email);
+                form.subject = receipt.uid.0.to_string();
+                self.open(ScreenPage::Form(form))
+            }
             ReceiptAction::Copy => self.send_by_hand(TillCommand::PrintCopy { of: receipt.uid }),
             ReceiptAction::GiftReceipt => self.send_by_hand(TillCommand::PrintGiftReceipt { of: receipt.uid }),
             ReceiptAction::CorrectTender => self.open(ScreenPage::Ask(Confirmation::CorrectTender(receipt))),

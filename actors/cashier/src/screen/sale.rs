@@ -131,7 +131,7 @@ impl Screen {
             }
             CashierAction::Copy => self.send_by_hand(TillCommand::Reprint { sequence: None }),
             CashierAction::RemoveCustomer => self.send_by_hand(TillCommand::RemoveCustomer),
-            CashierAction::Mail => self.open_form(FormKind::Mail),
+            CashierAction::Mail => self.open(ScreenPage::Form(self.mail_form())),
             CashierAction::Lock => self.send_by_hand(TillCommand::Lock { break_: false }),
             CashierAction::Drawer => self.open_form(FormKind::OpenDrawer),
             CashierAction::Leave => self.open(ScreenPage::Ask(Confirmation::Leave)),

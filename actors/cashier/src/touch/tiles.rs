@@ -21,6 +21,8 @@ pub struct TileRequest {
     pub group: Option<String>,
     /// A customer is offered only the goods that cannot be scanned.
     pub is_for_customer: bool,
+    /// It is the id of the price list of the sale's customer, or empty.
+    pub price_list: String,
     /// Only the page for signing on shows people.
     pub wants_staff: bool,
 }

@@ -66,6 +66,7 @@ pub(crate) fn empty() -> TillView {
         store: StoreId::new("S0012").unwrap(),
         till: TillId(3),
         operator: Some("Иванова А.".into()),
+        lacking_rights: Default::default(),
         printer: None,
         place: Box::default(),
         shift: Some(118),
@@ -337,6 +338,7 @@ pub(crate) fn place(country: &str, currency: &str, language: &str) -> Box<PlaceS
         country: Some(country.to_owned()),
         currency: Some(currency.to_owned()),
         language: Some(language.to_owned()),
+        ..PlaceShown::default()
     })
 }
 

@@ -19,6 +19,7 @@ fn parked(n: u128, name: &str) -> ParkedReceipt {
         till: domain::ids::TillId(2),
         sequence: 41,
         name: name.into(),
+        customer: None,
         at: at("2026-11-25T13:40:00+03:00"),
         total: money("89.90"),
         lines: 3,

@@ -23,6 +23,7 @@ mod goods;
 mod offers;
 mod outcome;
 mod pieces;
+mod renaming;
 mod search;
 mod settle;
 mod stacking;

@@ -1,21 +1,36 @@
 //! How a feature on a server reads and adds customers. The accounts keep them, and publish them as datasets.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
 
-use db::Executor;
-use domain::customer::{CustomerRecord, is_id};
+use db::{Executor, node_settings};
+use domain::customer::{Contact, CustomerRecord, is_id, new_id};
 use domain::loyalty::phone;
 use domain::search::SearchText;
-use link::datasets;
+use futures_util::future::BoxFuture;
 use link::datasets::read::{by_keys, scan};
+use link::datasets::{self, encoded};
 use messages::codec::to_body;
 use messages::v1::catalogue::{CUSTOMER_NUMBERS, CUSTOMERS};
+use runtime::periodic_task::PeriodicTask;
+use runtime::spec::ChildSpec;
 use sea_orm::{DatabaseTransaction, DbErr};
+use uuid::Uuid;
+
+use crate::feature::NodeContext;
+use crate::follower::follower;
 
 /// This dataset stays at the head office. It has by their ids the customers whom the accounts have yet to take in.
 pub const NEW_CUSTOMERS: &str = "new_customers";
 /// A text that more customers match tells nobody apart.
 const MATCHES_MAX: usize = 200;
+const CHANGES_AT_ONCE: u64 = 1_000;
+const PAUSE: Duration = Duration::from_millis(50);
+
+/// Returns the id of the customer who has one of these phones, or else this mail address. It is `None` also while the
+/// accounts cannot be asked. It must not be called within a transaction.
+pub type CustomerFinder = Arc<dyn Fn(Contact) -> BoxFuture<'static, Option<String>> + Send + Sync>;
 
 /// It is what a server knows of an id or a card.
 #[derive(Default)]
@@ -61,8 +76,8 @@ pub async fn numbers_of(db: &dyn Executor, typed: &str) -> Result<Vec<String>, D
     Ok(Vec::from_iter(numbers))
 }
 
-/// Adds customers at the head office, each once however often it is told. One whose phone is known is merged into its
-/// owner. Returns the ids that have been erased, and so are not added again.
+/// Adds customers at the head office, each once however often it is told. One whose phone or mail address is known is
+/// merged into its owner. Returns the ids that have been erased, and so are not added again.
 pub async fn add(transaction: &DatabaseTransaction, new: &[CustomerRecord]) -> Result<Vec<String>, DbErr> {
     let mut erased = Vec::new();
     let mut unknown = Vec::new();
@@ -75,4 +90,51 @@ pub async fn add(transaction: &DatabaseTransaction, new: &[CustomerRecord]) -> R
     }
     datasets::put(transaction, NEW_CUSTOMERS, unknown).await?;
     Ok(erased)
+}
+
+/// Returns the id that a [`CustomerFinder`] has `found`, or else adds the customer.
+pub async fn found_or_added(
+    transaction: &DatabaseTransaction,
+    found: Option<String>,
+    name: &str,
+    contact: Contact,
+) -> Result<String, DbErr> {
+    if let Some(id) = found {
+        return Ok(id);
+    }
+    let new = CustomerRecord::new(new_id(Uuid::now_v7()), name.to_owned(), contact);
+    add(transaction, std::slice::from_ref(&new)).await?;
+    Ok(new.id)
+}
+
+/// Returns the task that calls `follow` whenever customers have changed, with the ids and cards of those who were
+/// erased. After a crash these may come again. `path` also names the node's setting with the last change that was followed.
+pub fn erasure_follower(
+    context: &NodeContext,
+    path: &'static str,
+    follow: impl AsyncFn(Vec<&str>) -> anyhow::Result<()> + 'static,
+) -> ChildSpec<PeriodicTask> {
+    let database = context.database.clone();
+    follower(path, &context.datasets_changed, PAUSE, async move || {
+        let reader = &database.reader;
+        let mut followed: u64 = node_settings::read(reader, path).await?;
+        loop {
+            let changes = encoded::changes(reader, CUSTOMERS, followed, CHANGES_AT_ONCE).await?;
+            let Some(last) = changes.last() else { return anyhow::Ok(()) };
+            followed = last.version;
+
+            // The numbers of a customer who was merged have passed to another key.
+            let gone = BTreeSet::from_iter(changes.iter().filter(|change| change.deleted).map(|change| &change.key));
+            let mut erased: Vec<String> = Vec::new();
+            if !gone.is_empty() {
+                let keep = |number, key: String| erased.extend(gone.contains(&key).then_some(number));
+                scan(reader, CUSTOMER_NUMBERS, keep).await?;
+            }
+            follow(erased.iter().map(String::as_str).collect()).await?;
+            node_settings::write(&database.writer, path, &followed).await?;
+            if !erased.is_empty() {
+                database.wipe_log().await;
+            }
+        }
+    })
 }

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use db::{Executor, node_settings};
 use domain::item::Item;
+use domain::item::group::GroupHistory;
 use domain::item::merge::{GoodsChange, Successors};
 use domain::money::{Money, Price};
 use domain::quantity::Quantity;
@@ -40,6 +41,17 @@ pub async fn successors(db: &dyn Executor) -> Result<Successors, DbErr> {
     let on_sale = encoded::live_versions(db, ITEMS, &Vec::from_iter(merges.keys().map(String::as_str))).await?;
     merges.retain(|old, _| !on_sale.contains_key(old));
     Ok(Successors::new(&merges))
+}
+
+pub async fn group_history(db: &dyn Executor) -> Result<GroupHistory, DbErr> {
+    let mut renames = BTreeMap::new();
+    let keep = |key: String, change| {
+        if let GoodsChange::Group(rename) = change {
+            renames.insert(key, rename);
+        }
+    };
+    scan(db, GOODS_CHANGES, keep).await?;
+    Ok(GroupHistory(renames.into_values().collect()))
 }
 
 /// Returns the task that passes each change to `follow`, in their order. After a crash, or in several processes, one

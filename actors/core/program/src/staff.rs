@@ -6,6 +6,7 @@ use std::ops::RangeInclusive;
 
 use chrono::NaiveDate;
 use db::Executor;
+use domain::ids::StoreId;
 use domain::text::name_form;
 use link::datasets::read::{by_keys, scan};
 use messages::v1::catalogue::{FORMER_OPERATORS, FormerOperator, OPERATORS, Operator};
@@ -13,6 +14,13 @@ use sea_orm::DbErr;
 
 /// A person is followed through this many numbers.
 const NUMBERS_MAX: usize = 16;
+
+/// Returns the name by which a till of `store` calls the operator.
+pub async fn name_in_store(db: &dyn Executor, operator: &Operator, store: &StoreId) -> Result<String, DbErr> {
+    let mut staff = Vec::new();
+    scan(db, OPERATORS, |_, other: Operator| staff.extend(other.works_in(store).then_some(other))).await?;
+    Ok(operator.name_among(&staff))
+}
 
 #[derive(Clone, Copy)]
 pub enum WorkTime {

@@ -298,8 +298,9 @@ pub(crate) static FIELDS: &[(&str, TemplateField)] = &[
     ("change", TemplateField::Receipt(|slip| slip.l10n.money_if_any(slip.receipt.change))),
     (
         "customer",
-        TemplateField::Receipt(|slip| {
-            slip.receipt.customer.as_deref().filter(|it| !is_id(it)).map(masked).unwrap_or_default()
+        TemplateField::Receipt(|slip| match slip.receipt.customer.as_deref() {
+            Some(number) if !is_id(number) => masked(number),
+            _ => slip.paper.customer.clone(),
         }),
     ),
     ("order", TemplateField::Receipt(|slip| of_order(slip, |order| order.number.clone()))),

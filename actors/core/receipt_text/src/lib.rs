@@ -62,6 +62,8 @@ pub struct PrintContext {
     pub is_test: bool,
     /// The name of the signed-on operator. On a copy this is the person printing, who may not have made the sale.
     pub operator: String,
+    /// It is the name of the receipt's customer, if that is known.
+    pub customer: String,
     /// `None`: the store is called by its code, and figures are written as usual in the language.
     pub store: Option<StoreProfile>,
     /// `None`: the till is called by its number.

@@ -84,6 +84,7 @@ pub enum KeyboardLayer {
     Digits,
     Latin { is_capital: bool },
     Cyrillic { is_capital: bool },
+    Accents { is_capital: bool },
 }
 
 /// Says how the customer gets the receipt.

@@ -28,6 +28,9 @@ product-unknown = No item of the catalogue is a variant of this product.
 product-too-large = This product has more than { $max } variants. Work with them in the list of items.
 product-all-variants = All variants
 product-as-items = Show in the list of items
+product-recode = Change the code
+product-recode-note = Its { $count } variants keep their own codes, barcodes and stock. Reports, promotions and quick keys follow.
+product-new-code = New code
 product-variant = Variant
 
 ## The form of a product

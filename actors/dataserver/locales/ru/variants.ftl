@@ -28,6 +28,9 @@ product-unknown = В каталоге нет вариантов этой мод�
 product-too-large = У этой модели больше { $max } вариантов. Работайте с ними в списке товаров.
 product-all-variants = Все варианты
 product-as-items = Показать в списке товаров
+product-recode = Изменить код
+product-recode-note = Варианты ({ $count }) сохранят свои коды, штрихкоды и остатки. Отчёты, акции и быстрые клавиши перейдут на новый код.
+product-new-code = Новый код
 product-variant = Вариант
 
 ## The form of a product

@@ -28,6 +28,9 @@ product-unknown = У каталозі немає варіантів цієї м�
 product-too-large = Ця модель має понад { $max } варіантів. Працюйте з ними у списку товарів.
 product-all-variants = Усі варіанти
 product-as-items = Показати у списку товарів
+product-recode = Змінити код
+product-recode-note = Варіанти ({ $count }) збережуть свої коди, штрихкоди й залишки. Звіти, акції та швидкі клавіші перейдуть на новий код.
+product-new-code = Новий код
 product-variant = Варіант
 
 ## The form of a product

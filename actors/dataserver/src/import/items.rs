@@ -14,8 +14,9 @@ use domain::vat::VatRate;
 use domain::{barcode, validation_error};
 use futures_util::future::BoxFuture;
 use imports::ImportReport;
+use link::datasets::read::by_keys;
 use link::datasets::{self, encoded};
-use messages::v1::catalogue::ITEMS;
+use messages::v1::catalogue::{ARCHIVED_ITEMS, ArchivedItem, ITEMS, MERGED_ITEMS};
 use program::directory::read_business;
 use sea_orm::DatabaseConnection;
 use sheets::{Sheet, SheetSource, cell};
@@ -63,6 +64,7 @@ struct Comparison<'a> {
     comparer: Arc<RowComparer>,
     overridden: OverriddenPrices,
     catalogue_is_empty: bool,
+    has_archive: bool,
     /// The key is the hash of the code. A hash map would need twice the memory at the moment when it grows.
     seen: BTreeMap<u64, FirstRow>,
     /// The catalogue's codes by barcode and by name, read when a row without a code first needs them.
@@ -110,6 +112,7 @@ pub(crate) async fn check(
         comparer: Arc::new(RowComparer { reading, taxes, now }),
         overridden: OverriddenPrices::new(db, now.naive_local()).await?,
         catalogue_is_empty,
+        has_archive: datasets::version(db, ARCHIVED_ITEMS).await? > 0,
         seen: BTreeMap::new(),
         finders: HashMap::new(),
         barcodes,
@@ -188,11 +191,31 @@ impl Comparison<'_> {
     /// Begins to compare these drafts, and records the batch before them.
     async fn compare(&mut self, drafts: Vec<ItemDraft>) -> Result<(), PublishError> {
         let stored = self.stored_bodies(&drafts).await?;
+        if self.has_archive {
+            self.warn_of_archived(drafts.iter().filter(|draft| !stored.contains_key(&draft.code)).collect()).await?;
+        }
         let comparer = self.comparer.clone();
         if let Some(before) = self.comparing.replace(Box::pin(in_background(move || comparer.batch(drafts, stored)))) {
             self.record(before.await?).await?;
         }
         tokio::task::yield_now().await;
+        Ok(())
+    }
+
+    /// A new item gets the stock and the sales of an archived or merged one that had its code.
+    async fn warn_of_archived(&mut self, mut new: Vec<&ItemDraft>) -> Result<(), PublishError> {
+        new.retain(|draft| draft.invalid.is_none() && !draft.code.contains('\0'));
+        let codes = || new.iter().map(|draft| draft.code.as_str());
+        let archived: BTreeMap<String, ArchivedItem> = by_keys(self.check.db, ARCHIVED_ITEMS, codes()).await?;
+        let merged = encoded::bodies(self.check.db, MERGED_ITEMS, codes()).await?;
+        for draft in new {
+            let Some(ArchivedItem { item, .. }) = archived.get(&draft.code) else { continue };
+            if merged.contains_key(&draft.code) {
+                self.check.report.warn("merged-code", "", format_args!("{} {}", item.code, item.name));
+            } else if draft.cell("name").is_none_or(|name| name_form(name) != name_form(&item.name)) {
+                self.check.report.warn("archived-code", "", format_args!("{} {}", item.code, item.name));
+            }
+        }
         Ok(())
     }
 

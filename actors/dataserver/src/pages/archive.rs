@@ -55,9 +55,15 @@ pub(super) fn restore_form(l10n: &Localizer, item: &Item) -> Form {
     Form::post("", PATH, vec![button("", l10n.tr("archive-restore"))]).hidden("code", &item.code.0)
 }
 
-/// Lists the latest first. Items that were merged live on in their successors, and are left out.
 pub(super) async fn search(db: &DatabaseConnection, text: &SearchText) -> Result<Vec<ArchivedItem>, DbErr> {
-    let is_meant = |item: &Item| text.matches(&format!("{} {} {}", item.name, item.code, item.barcodes.join(" ")));
+    matching(db, |item| text.matches(&format!("{} {} {}", item.name, item.code, item.barcodes.join(" ")))).await
+}
+
+/// Lists the latest first. Items that were merged live on in their successors, and are left out.
+pub(crate) async fn matching(
+    db: &DatabaseConnection,
+    is_meant: impl Fn(&Item) -> bool,
+) -> Result<Vec<ArchivedItem>, DbErr> {
     let mut found = Vec::new();
     let keep = |_, archived: ArchivedItem| found.extend(is_meant(&archived.item).then_some(archived));
     scan(db, ARCHIVED_ITEMS, keep).await?;

@@ -184,7 +184,11 @@ pub(super) async fn page(page: ListPage, query: Query<Lenient<CatalogueQuery>>) 
 }
 
 /// Adds stock, sales and the like to a table with a row for each item. Returns whether a feature has failed to answer.
-pub(super) async fn add_columns_of_others(page: &ListPage, table: &mut Table, priced: Vec<PricedItem>) -> bool {
+pub(super) async fn add_columns_of_others<R>(
+    page: &Page<R, CatalogueState>,
+    table: &mut Table,
+    priced: Vec<PricedItem>,
+) -> bool {
     let others = figures_of_others(page, priced).await;
     for column in others.columns {
         table.columns.push(Column::number(column.title));
@@ -193,7 +197,7 @@ pub(super) async fn add_columns_of_others(page: &ListPage, table: &mut Table, pr
     others.is_incomplete
 }
 
-async fn figures_of_others(page: &ListPage, priced: Vec<PricedItem>) -> Contribution {
+async fn figures_of_others<R>(page: &Page<R, CatalogueState>, priced: Vec<PricedItem>) -> Contribution {
     let stores = page.chosen_stores();
     let store_count = if stores.is_all() { page.site.directory().stores.len() } else { stores.0.len() };
     if priced.is_empty() || store_count > FIGURE_STORES_MAX {

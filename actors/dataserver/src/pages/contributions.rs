@@ -76,8 +76,11 @@ async fn matching_items(page: &Page<(), CatalogueState>, text: &SearchText) -> R
 async fn new_barcodes(page: &Page<(), CatalogueState>) -> Result<Contribution, DbErr> {
     let directory = page.site.directory();
     let entry = |unknown: UnknownBarcode| {
-        let is_added = matches!(unknown.outcome, BarcodeOutcome::Published(_));
-        let key = if is_added { "barcode-added" } else { "barcode-unknown" };
+        let (key, added_code) = match &unknown.outcome {
+            BarcodeOutcome::Published(_) => ("barcode-added", Some(&unknown.barcode)),
+            BarcodeOutcome::BroughtBack { code, .. } => ("barcode-archived", Some(&code.0)),
+            BarcodeOutcome::SoldForAmount | BarcodeOutcome::ToPublish(_) => ("barcode-unknown", None),
+        };
         let facts = [
             ("barcode", unknown.barcode.as_str().into()),
             ("name", unknown.name.as_str().into()),
@@ -85,8 +88,8 @@ async fn new_barcodes(page: &Page<(), CatalogueState>) -> Result<Contribution, D
         ];
         let price = unknown.price.to_string();
         let class = unknown.tax_class.as_ref().map(ToString::to_string).unwrap_or_default();
-        let query = if is_added {
-            vec![("code", unknown.barcode.as_str())]
+        let query = if let Some(code) = added_code {
+            vec![("code", code.as_str())]
         } else {
             let group = unknown.group.as_deref().unwrap_or_default();
             vec![
@@ -103,7 +106,7 @@ async fn new_barcodes(page: &Page<(), CatalogueState>) -> Result<Contribution, D
             place: directory.store_name(unknown.store.as_str()).to_owned(),
             advice: page.tr(&format!("{key}-advice")),
             action: Some(PageLink::new(
-                page.tr(if is_added { "item-change" } else { "item-add" }),
+                page.tr(if added_code.is_some() { "item-change" } else { "item-add" }),
                 with_query(items::PATH, query),
             )),
         }

@@ -3,21 +3,25 @@
 use actix_web::web::Query;
 use askama::Template;
 use domain::item::Item;
+use domain::item::merge::ProductRecode;
 use domain::item::variant::VARIANTS_MAX;
 use serde::Deserialize;
 use web::address::with_query;
+use web::body::FormBody;
 use web::components::{PageLink, dotted};
 use web::forms::lenient::{Lenient, parsed};
-use web::forms::{Field, FieldKind, Form};
+use web::forms::{Field, FieldKind, Form, button};
 use web::http_error::{HttpError, HttpResult};
 use web::list_view::{ListPaging, ListView};
 use web::page::Page;
-use web::page_layout::{PageLayout, Section};
+use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::rights::{ChangeCatalogue, ViewCatalogue};
 use web::table::{Cell, TableOf};
+use web::texts::Localizer;
 
 use super::prices_in_force::{self, PricedItem};
 use super::{CatalogueState, catalogue, failed, product_form};
+use crate::publisher::edits::RowEdit;
 
 pub(super) const PATH: &str = "/catalogue/products";
 pub(super) const PRODUCT: &str = "/catalogue/product";
@@ -82,27 +86,55 @@ pub(super) async fn list(page: ProductsPage, query: Query<Lenient<ProductsQuery>
 }
 
 pub(super) async fn page(page: ProductsPage, query: Query<Lenient<ProductsQuery>>) -> HttpResult {
+    draw(&page, &query.code, Flash::default()).await
+}
+
+pub(super) async fn recode(
+    page: Page<ChangeCatalogue, CatalogueState>,
+    FormBody(form): FormBody<Lenient<ProductRecode>>,
+) -> HttpResult {
+    let recode = ProductRecode { product: form.product.clone(), code: form.code.trim().to_owned() };
+    let next = address(&recode.code);
+    variants(&page, &recode.product).await?;
+    match page.change.edit(&page.l10n, &page.principal, None, RowEdit::RecodeProduct(recode)).await {
+        Ok(_) => Ok(redirect(&next)),
+        Err(refusal) => draw(&page, &form.product, Flash::refused(refusal, form.pairs.clone())).await,
+    }
+}
+
+fn recode_section(l10n: &Localizer, product: &str, variant_count: usize) -> Section {
+    let note = l10n.tr_with("product-recode-note", [("count", variant_count.into())]);
+    let mut section = Section::new(l10n.tr("product-recode")).note(note).folded();
+    let code = Field::new("code", l10n.tr("product-new-code"), FieldKind::Text);
+    let form = Form::post("", PRODUCT, vec![button("recode", l10n.tr("product-recode"))]);
+    section.forms.push(form.fields(vec![code]).hidden("product", product));
+    section
+}
+
+async fn draw<R>(page: &Page<R, CatalogueState>, code: &str, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
-    let variants = variants(&page, &query.code).await?;
+    let variants = variants(page, code).await?;
+    let variant_count = variants.len();
     let first = variants[0].clone();
-    let priced = prices_in_force::read(&page, variants).await.map_err(failed)?;
+    let priced = prices_in_force::read(page, variants).await.map_err(failed)?;
     let mut table = TableOf::new(l10n.tr("product-variants"), &priced)
         .text(l10n.tr("product-variant"), |PricedItem { item, .. }| {
             let label = if item.variant_options.is_empty() { item.name.clone() } else { item.variant_text() };
             Cell::link(label, catalogue::item_address(item)).note(catalogue::code_and_barcode(item))
         })
-        .number(l10n.tr("price-now"), |priced| Cell::text(priced.price_text(&page)).note(priced.price_note(&page)))
+        .number(l10n.tr("price-now"), |priced| Cell::text(priced.price_text(page)).note(priced.price_note(page)))
         .or(String::new());
-    let is_incomplete = catalogue::add_columns_of_others(&page, &mut table, priced).await;
+    let is_incomplete = catalogue::add_columns_of_others(page, &mut table, priced).await;
 
-    let about = [Some(&query.code), first.brand.as_ref(), first.group.as_ref()];
-    let section = Section::of(table).note(dotted(&Vec::from_iter(about.into_iter().flatten().map(String::as_str))));
-    let mut layout = PageLayout { sections: vec![section], is_incomplete, ..PageLayout::default() };
-    let as_items = with_query(catalogue::PATH, [("product", query.code.as_str())]);
+    let about = [Some(code), first.brand.as_deref(), first.group.as_deref()];
+    let section = Section::of(table).note(dotted(&Vec::from_iter(about.into_iter().flatten())));
+    let mut layout = PageLayout { flash, sections: vec![section], is_incomplete, ..PageLayout::default() };
+    let as_items = with_query(catalogue::PATH, [("product", code)]);
     layout.actions.push(PageLink::new(l10n.tr("product-as-items"), as_items));
     if page.may(ChangeCatalogue) {
-        let change = with_query(product_form::PATH, [("code", query.code.as_str())]);
+        let change = with_query(product_form::PATH, [("code", code)]);
         layout.actions.push(PageLink::new(l10n.tr("product-change"), change));
+        layout.sections.push(recode_section(l10n, code, variant_count));
     }
     page.render_sheet(first.product_name(), PATH, &layout)
 }

@@ -3,6 +3,7 @@
 use actix::Message;
 use domain::ids::{ItemCode, OperatorNumber};
 use domain::item::group::GroupRename;
+use domain::item::merge::{ItemMerge, ProductRecode};
 use link::datasets::encoded;
 use messages::v1::catalogue::{BARCODE_RULES, BarcodeRule, ITEM_PICTURES, Item};
 use runtime::actor::{Handle, Scope};
@@ -48,7 +49,8 @@ pub enum RowEdit {
     },
     RemoveItems(Vec<ItemCode>),
     RenameGroup(GroupRename),
-    MergeItem(domain::item::merge::ItemMerge),
+    MergeItem(ItemMerge),
+    RecodeProduct(ProductRecode),
     PutPicture {
         code: ItemCode,
         picture: ItemPicture,
@@ -105,6 +107,7 @@ impl Handle<EditRow> for CataloguePublisher {
             RowEdit::RemoveItems(codes) => self.handle(RemoveItems { codes }, scope).await,
             RowEdit::RenameGroup(rename) => self.rename_group(&rename).await,
             RowEdit::MergeItem(merge) => self.merge_item(&merge).await,
+            RowEdit::RecodeProduct(recode) => self.recode_product(&recode).await,
             RowEdit::PutPicture { code, picture } => {
                 self.publish(ITEM_PICTURES, DatasetChange::Put(vec![(code.0, picture.0)])).await
             }

@@ -1,4 +1,4 @@
-//! Renames a group or merges an item, in the items and in the tills' settings at once. Other features follow, by
+//! Renames a group, recodes a product or merges an item, in the items and in the tills' settings at once. Other features follow, by
 //! [`program::items`].
 
 use db::Executor;
@@ -6,7 +6,7 @@ use db::trail::{self, TrailAction};
 use domain::ids::ItemCode;
 use domain::item::Item;
 use domain::item::group::GroupRename;
-use domain::item::merge::{GoodsChange, ItemMerge, MergeKind};
+use domain::item::merge::{GoodsChange, ItemMerge, MergeKind, ProductRecode};
 use domain::validation_error;
 use link::datasets;
 use link::datasets::encoded;
@@ -44,11 +44,40 @@ async fn put_row(
 impl CataloguePublisher {
     pub(super) async fn rename_group(&mut self, rename: &GroupRename) -> Result<PublishSummary, PublishError> {
         rename.check().map_err(InvalidRecord::Other)?;
+        self.rewrite_items(GoodsChange::Group(rename.clone()), |item| regrouped(item, rename)).await
+    }
+
+    pub(super) async fn recode_product(&mut self, recode: &ProductRecode) -> Result<PublishSummary, PublishError> {
+        let ProductRecode { product, code } = recode;
+        domain::item::check_code("code", &ItemCode(code.clone())).map_err(InvalidRecord::Other)?;
+        let mut holder = None;
+        let reader = &self.ports.database.reader;
+        scan(reader, ITEMS, |_, item: Item| {
+            if item.code.0 == *code || item.variant_of.as_ref() == Some(code) {
+                holder = Some(item.product_name().to_owned());
+            }
+        })
+        .await?;
+        if let Some(name) = holder {
+            return Err(InvalidRecord::Other(validation_error!("code", "bad-code-taken", given = name)).into());
+        }
+        let recoded = |item: Item| {
+            (item.variant_of.as_ref() == Some(product)).then(|| Item { variant_of: Some(code.clone()), ..item })
+        };
+        self.rewrite_items(GoodsChange::Product(recode.clone()), recoded).await
+    }
+
+    /// `rewritten` returns `None` for an item that stays as it is. Archived items follow too.
+    async fn rewrite_items(
+        &mut self,
+        change: GoodsChange,
+        rewritten: impl Fn(Item) -> Option<Item>,
+    ) -> Result<PublishSummary, PublishError> {
         let transaction = self.ports.database.begin().await?;
         datasets::lock(&transaction, ITEMS).await?;
         let mut items = Vec::new();
-        scan(&transaction, ITEMS, |_, item| items.extend(regrouped(item, rename))).await?;
-        // The names of the groups below it may have grown too long.
+        scan(&transaction, ITEMS, |_, item| items.extend(rewritten(item))).await?;
+        // The names of the groups below a renamed one may have grown too long.
         items.iter().try_for_each(rules::check_item)?;
         if items.is_empty() {
             return Ok(PublishSummary { version: datasets::version(&transaction, ITEMS).await?, ..Default::default() });
@@ -57,14 +86,14 @@ impl CataloguePublisher {
 
         let mut archived = Vec::new();
         scan(&transaction, ARCHIVED_ITEMS, |_, ArchivedItem { item, archived_on }| {
-            archived.extend(regrouped(item, rename).map(|item| ArchivedItem { item, archived_on }));
+            archived.extend(rewritten(item).map(|item| ArchivedItem { item, archived_on }));
         })
         .await?;
         for part in archived.chunks(ITEMS_AT_ONCE) {
             archive::put(&transaction, part).await?;
         }
 
-        self.announce(transaction, &GoodsChange::Group(rename.clone())).await?;
+        self.announce(transaction, &change).await?;
         Ok(self.committed(ITEMS, written_items))
     }
 

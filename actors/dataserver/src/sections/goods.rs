@@ -1,7 +1,8 @@
 //! Finds the items and the groups that the tills' settings name.
 
 use db::Executor;
-use domain::item::merge::GoodsChange;
+use domain::ids::ItemCode;
+use domain::item::merge::{GoodsChange, ItemMerge, MergeKind, ProductRecode};
 use domain::validation::ValidationError;
 use indexmap::IndexSet;
 use link::datasets::encoded;
@@ -81,6 +82,12 @@ impl GoodsSection {
                     groups.iter_mut().for_each(|group| rename.follow(group));
                     *list = Value::from_iter(IndexSet::<String>::from_iter(groups));
                 }
+            }
+            // A quick key may name a product in place of an item.
+            GoodsChange::Product(ProductRecode { product, code }) => {
+                let from = ItemCode(product.clone());
+                let merge = ItemMerge { from, into: ItemCode(code.clone()), kind: MergeKind::NewCode };
+                return if self.name == KINDS[0].name { self.following(&GoodsChange::Item(merge)) } else { Ok(None) };
             }
             GoodsChange::Item(merge) => {
                 fields_named(&mut json, &ITEM_LISTS, &mut lists);

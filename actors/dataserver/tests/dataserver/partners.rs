@@ -179,6 +179,20 @@ async fn edits_by_hand_and_undo_hold_when_prices_come_due() {
 }
 
 #[tokio::test]
+async fn a_file_does_not_remove_a_deposit_that_an_item_charges() {
+    at_hq(async |hq| {
+        hq.send(&["A", "D", "X"].map(|code| regular(code, 50))).await;
+        let items = hq.items().await;
+        let drink = Item { deposit: Some(items[1].code.clone()), ..items[0].clone() };
+        hq.ask(PutItems { items: vec![drink] }).await.unwrap();
+        let said = hq.send(&["D", "X"].map(|code| ImportRecord::RemoveItem { code: code.into() })).await;
+        assert!(said.contains("item D is the deposit of other items"), "{said}");
+        assert_eq!(hq.prices().await, "A50 D50");
+    })
+    .await;
+}
+
+#[tokio::test]
 async fn the_latest_valid_price_of_a_history_applies() {
     at_hq(async |hq| {
         let history = [set("A", 50, -5, Some(900_000)), set("A", 1, -9, None), set("A", 2, -3, Some(-2))];

@@ -241,7 +241,8 @@ fn merged<'r>(
         require!(fits, "", "refused-number-taken", number = number, customer = known.owner);
     }
 
-    let old = old.or_else(|| by_email(root, entry));
+    let by_name = || root.with_name(entry.only_name()?).find(|known| known.has_only_name());
+    let old = old.or_else(|| by_email(root, entry)).or_else(by_name);
 
     let mut new = old.cloned().unwrap_or_else(|| blank(entry, programmes));
     if let Some(given) = entry.contact.as_ref().filter(|_| !entry.is_gift_card) {

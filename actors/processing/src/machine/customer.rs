@@ -1,6 +1,7 @@
 //! Customer records: cards and phones, wallets and their limits, blocks and merges.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 use domain::customer::{Contact, is_id};
 use domain::loyalty::phone;
@@ -198,6 +199,11 @@ impl Customer {
         !self.wallets.is_empty() && self.wallets.iter().all(|held| held.wallet == Wallet::Gift)
     }
 
+    /// Tells whether there is no phone and no mail address by which to tell them from a namesake.
+    pub(crate) fn has_only_name(&self) -> bool {
+        self.contact.as_ref().is_some_and(|contact| contact.phones.is_empty() && contact.email.is_empty())
+    }
+
     /// Tells whether only the emptied record is left of a customer whose import was undone.
     pub fn is_withdrawn(&self) -> bool {
         self.closed && !self.erased && self.forward.is_none() && self.cards.is_empty()
@@ -217,6 +223,8 @@ pub(crate) struct CustomerIndex {
     phones: BTreeSet<(u32, String)>,
     /// It has mail addresses in lower case. A household may share one.
     emails: BTreeSet<(String, u64)>,
+    /// It has those who have a contact, by [`name_key`].
+    names: BTreeSet<(u64, u64)>,
     /// For each customer, those merged into it.
     pub(crate) merged: BTreeMap<u64, BTreeSet<u64>>,
 }
@@ -248,6 +256,7 @@ impl CustomerIndex {
             if let Some(key) = email_key(before) {
                 self.emails.remove(&key);
             }
+            self.names.remove(&(name_key(&before.name), before.owner));
         }
 
         let by_store = customer.owner & PROVISIONAL != 0;
@@ -259,6 +268,9 @@ impl CustomerIndex {
             }
         }
         self.emails.extend(email_key(&customer));
+        if customer.contact.is_some() && !customer.closed && !customer.name.is_empty() {
+            self.names.insert((name_key(&customer.name), customer.owner));
+        }
         if let Some(into) = customer.forward {
             self.merged.entry(into).or_default().insert(customer.owner);
         }
@@ -268,6 +280,11 @@ impl CustomerIndex {
     pub(crate) fn with_email(&self, email: &str) -> impl Iterator<Item = &Customer> + use<'_> {
         let email = email.to_lowercase();
         self.emails.range((email.clone(), 0)..=(email, u64::MAX)).filter_map(|(_, owner)| self.get(*owner))
+    }
+
+    pub(crate) fn with_name(&self, name: &str) -> impl Iterator<Item = &Customer> + use<'_> {
+        let key = name_key(name);
+        self.names.range((key, 0)..=(key, u64::MAX)).filter_map(|(_, owner)| self.get(*owner))
     }
 
     /// Follow merges to the surviving customer.
@@ -307,6 +324,11 @@ impl CustomerIndex {
         let (first, owner) = forms.iter().min_by_key(|(_, owner)| *owner)?;
         forms.iter().all(|(form, _)| phone::same(form, first)).then_some(*owner)
     }
+}
+
+/// It takes less memory than a name, and is the same whatever the case and the accents.
+fn name_key(name: &str) -> u64 {
+    BuildHasherDefault::<DefaultHasher>::default().hash_one(domain::search::fold(name))
 }
 
 fn email_key(customer: &Customer) -> Option<(String, u64)> {

@@ -55,7 +55,7 @@ pub(super) struct CustomerForm {
     limit: String,
     brought_by: Option<String>,
     tax_certificate: Option<String>,
-    merge: String,
+    pub(super) merge: String,
     amount: String,
     reason: String,
     /// Without it, a debt was paid today.
@@ -255,9 +255,10 @@ pub(super) fn block_form(l10n: &Localizer, view: &CustomerView, path: &str) -> F
 }
 
 /// `twin` has the same mail address.
-pub(super) fn twin_form(l10n: &Localizer, twin: &Customer, path: &str) -> Option<Form> {
+pub(super) fn twin_form(l10n: &Localizer, customer: &Customer, twin: &Customer, path: &str) -> Option<Form> {
     let merge = action_button(l10n, "merge", "button-merge").asks(l10n.tr("merge-sure"));
-    let title = l10n.tr_with("merge-twin", [("name", twin.name.as_str().into())]);
+    let key = if customer.has_only_name() || twin.has_only_name() { "merge-namesake" } else { "merge-twin" };
+    let title = l10n.tr_with(key, [("name", twin.name.as_str().into())]);
     Some(Form::post(title, path, vec![merge]).note(l10n.tr("merge-note")).hidden("number", twin.id()?))
 }
 
@@ -345,6 +346,7 @@ pub(super) fn apply(
         CustomerAction::Merge => {
             let other = other_customer(root, sent)?;
             root.merge_customers(other, owner, now)?;
+            root.recall_rights(other);
         }
         CustomerAction::Unmerge => {
             let merge = sent.merge.parse().map_err(|_| PeopleError::NoMerge)?;

@@ -1,5 +1,7 @@
 //! One customer: cards, wallets with all their parts, what stores may still spend, merges, and a wallet's statement.
 
+use std::time::Duration;
+
 use actix_web::web::{Path, Query};
 use domain::money::Money;
 use messages::v1::business::Directory;
@@ -27,6 +29,7 @@ use crate::desk::words::{
     BadMoment, MONEY_ASSET, date_of, moment, operation_of, shown_birthday, wallet_of_key, wallet_word,
 };
 use crate::machine::customer::Customer;
+use crate::machine::root::PeopleError;
 use crate::machine::root::views::WalletNow;
 use crate::rights::ChangeAccounts;
 use crate::rules::tiers::TierNow;
@@ -35,6 +38,8 @@ use crate::statement::StatementQuery;
 /// Movements shown on a page.
 const LINES_SHOWN: usize = 100;
 const TWINS_SHOWN: usize = 3;
+const RECALL_TRIES_MAX: u32 = 12;
+const RECALL_PAUSE: Duration = Duration::from_millis(250);
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
@@ -64,7 +69,10 @@ async fn load_view<R>(page: &Page<R, AccountsState>, owner: &str) -> Result<Cust
         let merged = merges.iter().flat_map(|(_, merge)| [merge.from, merge.into]).filter_map(|it| root.customer(it));
         let merged_names = merged.map(|other| (other.owner, other.name.clone())).collect();
         let email = customer.contact.as_ref().map_or("", |contact| &contact.email);
-        let twins = root.with_email(email).filter(|twin| twin.owner != owner).take(TWINS_SHOWN).cloned().collect();
+        let namesakes =
+            root.with_name(&customer.name).filter(|other| other.has_only_name() || customer.has_only_name());
+        let twins = root.with_email(email).chain(namesakes).filter(|twin| twin.owner != owner);
+        let twins = twins.take(TWINS_SHOWN).cloned().collect();
         Some(CustomerView {
             twins,
             customer,
@@ -145,7 +153,9 @@ async fn draw<R>(page: &Page<R, AccountsState>, owner: &str, query: &CustomerQue
     if may_change && view.customer.forward.is_none() {
         let mut details = Section::new(l10n.tr("customer-contact"));
         details.forms.push(changes::details_form(l10n, &page.site.directory(), &view.customer, &path));
-        details.forms.extend(view.twins.iter().filter_map(|twin| changes::twin_form(l10n, twin, &path)));
+        details
+            .forms
+            .extend(view.twins.iter().filter_map(|twin| changes::twin_form(l10n, &view.customer, twin, &path)));
         details.forms.extend((!view.wallets.is_empty()).then(|| changes::adjust_form(l10n, &view, &path)));
         sections.insert(0, details);
     }
@@ -277,6 +287,18 @@ enum FormOutcome {
     Stale(Flash),
 }
 
+/// Gives the stores that are connected the time to hand back what a merge has moved.
+async fn await_recall(page: &Page<ChangeAccounts, AccountsState>, merge: u64) -> Result<(), HttpError> {
+    for _ in 0..RECALL_TRIES_MAX {
+        if !matches!(ask(page, Vec::new(), move |root, _| root.recall_merged(merge)).await?, Err(PeopleError::AtStores))
+        {
+            break;
+        }
+        tokio::time::sleep(RECALL_PAUSE).await;
+    }
+    Ok(())
+}
+
 pub(super) async fn change(
     page: Page<ChangeAccounts, AccountsState>,
     owner: Path<String>,
@@ -290,6 +312,10 @@ pub(super) async fn change(
             Ok(()) => Ok(redirect(&format!("{}?done=saved", customer_path(number)))),
             Err(refusal) => draw(&page, &owner, &CustomerQuery::default(), Flash::refused(refusal, sent)).await,
         };
+    }
+
+    if let Some(merge) = form.merge.parse().ok().filter(|_| form.action == CustomerAction::Unmerge) {
+        await_recall(&page, merge).await?;
     }
 
     let operation = operation_of(&form.operation);

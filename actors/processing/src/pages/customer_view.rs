@@ -19,7 +19,7 @@ pub(super) struct CustomerView {
     pub(super) merges: Vec<(u64, Merge)>,
     /// It has the names of those in the merges, by their owner numbers.
     pub(super) merged_names: BTreeMap<u64, String>,
-    /// These have the same mail address.
+    /// These have the same mail address, or the same name and nothing that tells them apart.
     pub(super) twins: Vec<Customer>,
     pub(super) names: StoreNames,
     pub(super) notation: Notation,

@@ -3,9 +3,10 @@
 //! Anyone who knows a number can spend the money, so lists show only its end; the file with full numbers is for
 //! administrators.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 
 use actix_web::web::Query;
+use domain::text::masked;
 use serde::Deserialize;
 use sheets::cell::plain_amount;
 use web::address::escaped;
@@ -20,14 +21,17 @@ use web::rights::ViewAccounts;
 use web::texts::Localizer;
 
 use super::{
-    AccountsState, ListQuery, SCANNED_AT_ONCE, field, flash_for, operator_of, query_root, render, rule_refusal,
+    AccountsState, ListQuery, SCANNED_AT_ONCE, customer_path, field, flash_for, operator_of, query_root, render,
+    rule_refusal,
 };
 use crate::desk::gift::{CARDS_AT_ONCE, GiftCardBatch, NAME, block, check_label, issue, random};
 use crate::desk::{english, tables};
+use crate::machine::customer::Customer;
 use crate::recovery::{DeskChange, actions_of_gift_cards};
 use crate::rights::ChangeAccounts;
 
 pub(super) const PATH: &str = "/accounts/gift";
+const LOADED_SHOWN: usize = 50;
 
 pub(super) async fn page(page: Page<ViewAccounts, AccountsState>, query: Query<ListQuery>) -> HttpResult {
     draw(&page, flash_for(&page.l10n, &query.done)).await
@@ -45,6 +49,35 @@ async fn labels<R>(page: &Page<R, AccountsState>) -> Result<BTreeSet<String>, Ht
     Ok(labels)
 }
 
+/// Lists the newest cards that have money, vouchers of store credit among them.
+async fn loaded_cards<R>(page: &Page<R, AccountsState>) -> Result<Section, HttpError> {
+    let mut newest = VecDeque::new();
+    let mut count = 0;
+    let mut from = Some(0);
+    while let Some(next) = from {
+        let (found, resume_at) = query_root(page, move |root, _| root.loaded_gift_cards(next, SCANNED_AT_ONCE)).await?;
+        count += found.len();
+        found.into_iter().for_each(|card| newest.push_front(card));
+        newest.truncate(LOADED_SHOWN);
+        from = resume_at;
+    }
+    let cards = query_root(page, move |root, now| {
+        let with_wallet = |mut card: Customer| {
+            let wallet = root.wallets_now(card.owner, now.moment.day).into_iter().next();
+            card.cards.iter_mut().for_each(|own| own.number = masked(&own.number));
+            (card, wallet)
+        };
+        Vec::from_iter(newest.into_iter().map(with_wallet))
+    });
+    let cards = cards.await?;
+
+    let l10n = &page.l10n;
+    let note = l10n.tr_with("loaded-note", [("shown", cards.len().into()), ("count", count.into())]);
+    let section = Section::new(l10n.tr("loaded-title")).note(if count > cards.len() { note } else { String::new() });
+    let link = |row: usize| cards.get(row).map(|(card, _)| customer_path(card.owner));
+    Ok(section.table(l10n, &tables::gift_cards(l10n, &cards), &l10n.tr("loaded-none"), link))
+}
+
 async fn draw<R>(page: &Page<R, AccountsState>, flash: Flash) -> HttpResult {
     let labels: Vec<String> = labels(page).await?.into_iter().collect();
     let rows = labels.iter().map(|label| vec![ReportCell::Text(label.clone())]).collect();
@@ -57,7 +90,8 @@ async fn draw<R>(page: &Page<R, AccountsState>, flash: Flash) -> HttpResult {
         Some(format!("{PATH}/numbers?q={}&format=csv", escaped(label)))
     };
     let batches = Section::new(l10n.tr("batches-title")).note(l10n.tr("batches-note"));
-    let mut sections = vec![batches.table(l10n, &table, &l10n.tr("batches-none"), file_link)];
+    let mut sections =
+        vec![loaded_cards(page).await?, batches.table(l10n, &table, &l10n.tr("batches-none"), file_link)];
     if may_change {
         let mut section = Section::new(l10n.tr("gift-change"));
         section.forms = forms(l10n);

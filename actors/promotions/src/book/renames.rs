@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use domain::item::merge::{GoodsChange, ItemMerge, MergeKind};
+use domain::item::variant::ItemFacet;
 use domain::prices::{ItemPrices, PriceDocument};
 use domain::promotion::Promotion;
 use domain::validation::ValidationError;
@@ -31,6 +32,13 @@ fn following(promotion: &Promotion, change: &GoodsChange, copy: PromotionCopy) -
                 for groups in [&mut goods.groups, &mut goods.except_groups] {
                     let renamed = groups.iter().map(|name| rename.applied_to(name).unwrap_or(name.clone()));
                     *groups = BTreeSet::from_iter(renamed);
+                }
+            }
+            GoodsChange::Product(recode) => {
+                for facets in [&mut goods.facets, &mut goods.except_facets] {
+                    if facets.remove(&ItemFacet::Product(recode.product.clone())) {
+                        facets.insert(ItemFacet::Product(recode.code.clone()));
+                    }
                 }
             }
             GoodsChange::Item(ItemMerge { from, into, .. }) => {

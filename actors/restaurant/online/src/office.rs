@@ -1,6 +1,7 @@
 //! Online orders and reservations at the head office. A change, its entry in the trail and its webhook calls are one
 //! transaction, under a lock of its restaurant, so any number of processes may serve them.
 
+pub(crate) mod guests;
 pub(crate) mod orders;
 pub(crate) mod pricing;
 pub(crate) mod records;
@@ -16,6 +17,7 @@ use db::QueryExt;
 use db::database::Database;
 use domain::require;
 use domain::validation::ValidationError;
+use program::customers::{CustomerFinder, erasure_follower};
 use program::events::EventPublisher;
 use program::feature::{NodeContext, Registration};
 use program::recovery::{FeatureRecovery, RedoOutcome};
@@ -53,6 +55,7 @@ pub struct OnlineOffice {
     pub(crate) clock: Clock,
     events: EventPublisher,
     menus: Arc<MenuCache>,
+    find_customer: CustomerFinder,
 }
 
 /// Nothing was changed.
@@ -94,18 +97,23 @@ enum OnlineRedo {
     Settings { store: String, settings: OnlineSettings },
 }
 
-pub fn register(context: &mut NodeContext) -> Registration {
+pub fn register(context: &mut NodeContext, find_customer: CustomerFinder) -> Registration {
     let office = OnlineOffice {
         database: context.database.clone(),
         clock: context.clock.clone(),
         events: context.events.clone(),
         menus: Arc::default(),
+        find_customer,
     };
     context.requests.route_spawned::<OnlineSyncRpc>(office.clone());
     let restored = office.clone();
     context.restore_steps.redo(AREA, async move |redo| Ok(restored.redo(redo).await?));
 
+    let erasing = office.clone();
+    let erasures =
+        erasure_follower(context, "online/customers", async move |erased| Ok(erasing.erase_guests(erased).await?));
     let tree = context.tree.group("online", Strategy::OneForOne);
+    tree.child(erasures);
     let expiring = office.clone();
     tree.child(PeriodicTask::spec("online/expiry", EXPIRY_INTERVAL, EXPIRY_INTERVAL, async move || {
         expiring.expire_unfetched(expiring.clock.trusted()).await

@@ -7,6 +7,8 @@ pub(crate) mod relay;
 mod reservations;
 mod settings;
 
+use std::rc::Rc;
+
 use crate::office::storefront::Storefront;
 use crate::office::{OnlineError, OnlineOffice};
 use program::feature::NodeContext;
@@ -14,6 +16,7 @@ use restaurant::online::{ORDERS, ORDERS_ITEM, RESERVATIONS, RESERVATIONS_ITEM};
 use restaurant::rights::PlaceOnlineOrders;
 use restaurant_office::has_restaurants;
 use web::address::with_query;
+use web::contributions::{ContributionResult, PageTopic};
 use web::forms::{self, Field, FieldKind, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::menu::MenuItem;
@@ -41,7 +44,14 @@ impl AppState for OnlineOffice {
 
 pub(crate) fn serve(context: &mut NodeContext, office: OnlineOffice) -> Pages {
     program::page_relay::serve::<relay::OnlinePageRpc>(context, staff_routes, office.clone());
-    Pages::new(&MENU, routes, office).listed_if(|site, _| has_restaurants(site)).contributes(orders::contribute)
+    Pages::new(&MENU, routes, office).listed_if(|site, _| has_restaurants(site)).contributes(contribute)
+}
+
+async fn contribute(page: OnlinePage, topic: Rc<PageTopic>) -> ContributionResult {
+    match *topic {
+        PageTopic::Inbox => orders::inbox(page).await,
+        _ => reservations::contribute(page, topic).await,
+    }
 }
 
 fn routes() -> Vec<GuardedRoute> {

@@ -28,6 +28,9 @@ pub struct TableReservation {
     pub name: String,
     pub phone: String,
     pub note: String,
+    /// It is the id of the customer who has the phone.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub customer: String,
     pub status: ReservationStatus,
     /// This user or token has made it.
     pub made_by: String,

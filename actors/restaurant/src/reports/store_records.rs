@@ -32,7 +32,7 @@ impl StoreRecords {
 
     pub(super) async fn operator_name(&self, number: &str) -> Option<String> {
         let mut found = in_time(by_keys::<Operator>(&self.reader, OPERATORS, [number])).await?;
-        Some(found.remove(number)?.name)
+        in_time(program::staff::name_in_store(&self.reader, &found.remove(number)?, &self.store)).await
     }
 }
 

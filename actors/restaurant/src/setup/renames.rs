@@ -13,6 +13,7 @@ use super::MenuEntry;
 pub async fn follow_goods(db: &dyn Executor, entries: &mut Vec<MenuEntry>, change: &GoodsChange) -> Result<(), DbErr> {
     match change {
         GoodsChange::Item(merge) => merge.follow_rows(entries, |entry| Some(&mut entry.what)),
+        GoodsChange::Product(_) => {}
         GoodsChange::Group(rename) => {
             let named = Vec::from_iter(entries.iter().map(|entry| entry.what.as_str()));
             let codes = live_versions(db, ITEMS, &named).await?;

@@ -111,6 +111,7 @@ goods-refused = refused
 totals-title = Totals of scale { $name }
 totals-caption = Sold at the scale since its totals were cleared
 totals-none = Nothing was sold at this scale.
+totals-not-counted = This kind of scale does not tell what it has sold. The report of sales by item has it.
 totals-unread = The totals cannot be read: { $failure }.
 
 ## Why an item does not lie on a scale

@@ -147,6 +147,8 @@ struct BalancePage {
     /// The address of the next page.
     next: Option<String>,
     is_whole: bool,
+    /// These of its items are no longer sold.
+    archived: BTreeSet<String>,
 }
 
 /// Reads a page of the store's list, or for a file the whole of it.
@@ -197,7 +199,10 @@ async fn read_balances(context: &StockContext, query: &StockListQuery, store: &s
         rows = if is_whole { rows.summed() } else { rows };
     }
     let table = context.shown(rows.table());
-    Ok(BalancePage { balances: found, table, next, is_whole })
+    let shown = Vec::from_iter(found.iter().filter(|_| !context.wants_file()).map(|row| row.item.as_str()));
+    let on_sale = link::datasets::encoded::live_versions(context.db(), messages::v1::catalogue::ITEMS, &shown).await?;
+    let archived = shown.into_iter().filter(|code| !on_sale.contains_key(*code)).map(str::to_owned).collect();
+    Ok(BalancePage { balances: found, table, next, is_whole, archived })
 }
 
 async fn with_catalogue_columns<'a>(
@@ -226,6 +231,11 @@ fn store_section(context: &StockContext, query: &StockListQuery, store: &str, pa
         Some(with_query(ITEM, [("item", item), ("store", store), ("method", context.view.method.as_str())]))
     };
     let mut section = context.table(title, &page.table, link);
+    for (cells, balance) in section.table.iter_mut().flat_map(|table| &mut table.rows).zip(&page.balances) {
+        if page.archived.contains(&balance.item) && !balance.name.is_empty() {
+            cells[1].note = context.tr("item-archived");
+        }
+    }
     if let Some(table) = section.table.as_mut().filter(|_| !page.is_whole && query.at.is_empty()) {
         let address = with_query(STOCK, [("store", store), ("q", &query.q), ("method", &context.view.method)]);
         for (heading, column) in table.columns.iter_mut().zip(&page.table.columns) {

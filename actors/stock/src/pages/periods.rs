@@ -10,7 +10,7 @@ use serde::Deserialize;
 use web::address::with_query;
 use web::body::FormBody;
 use web::forms::lenient::Lenient;
-use web::forms::{Field, FieldKind, Form};
+use web::forms::{Field, FieldKind, Form, button};
 use web::page::Page;
 use web::page_layout::Section;
 use web::report::export::attachment;
@@ -21,7 +21,7 @@ use super::context::{StockContext, StoreSelection, ViewQuery, parse_day};
 use super::{DOCUMENTS, ITEM, PERIODS, PageResult, REPORTS, StockBackend, document, label};
 use crate::reports::{self, METHOD, StockPeriod};
 use crate::rights::{ManageStock, ViewStock};
-use crate::{StockError, balances, closing, documents};
+use crate::{StockError, balances, closing, documents, stale_costs};
 
 #[derive(Deserialize)]
 pub(super) struct StockPeriodQuery {
@@ -35,6 +35,16 @@ pub(super) struct StockPeriodQuery {
 #[derive(Deserialize)]
 pub(super) struct PeriodClosingForm {
     until: String,
+    #[serde(rename = "do")]
+    action: PeriodAction,
+}
+
+#[derive(PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum PeriodAction {
+    Recompute,
+    #[serde(other)]
+    Close,
 }
 
 struct ChosenPeriod {
@@ -136,6 +146,7 @@ async fn draw(context: &StockContext, query: &StockPeriodQuery) -> PageResult {
 
     let mut sections = vec![closing_section(context).await?, accountant_section(context, fields, own_currency)];
     if context.principal.may(ManageStock) {
+        sections.push(costs_section(context).await?);
         sections.push(document::history(context, "", 0).await?);
     }
     context.render(context.tr("tab-periods"), PERIODS, sections)
@@ -184,6 +195,18 @@ async fn closing_section(context: &StockContext) -> Result<Section, StockError> 
     Ok(section)
 }
 
+async fn costs_section(context: &StockContext) -> Result<Section, StockError> {
+    let section = Section::new(context.tr("costs-again"));
+    let waiting = stale_costs::waiting_stores(context.db()).await?.len();
+    if waiting > 0 {
+        return Ok(section.note(context.l10n.tr_with("costs-again-running", [("count", waiting.into())])));
+    }
+    let mut section = section.note(context.tr("costs-again-note")).folded();
+    let start = button("recompute", context.tr("costs-again-start")).asks(context.tr("costs-again-sure"));
+    section.forms.push(Form::post("", PERIODS, vec![start]));
+    Ok(section)
+}
+
 fn accountant_section(context: &StockContext, mut fields: Vec<Field>, own_currency: Option<&str>) -> Section {
     let mut section = Section::new(context.tr("for-accountant")).note(context.tr("for-accountant-note"));
     fields.push(
@@ -202,7 +225,7 @@ pub(super) async fn close(
     FormBody(form): FormBody<Lenient<PeriodClosingForm>>,
 ) -> PageResult {
     let context = &StockContext::new(page.erase_right(), PERIODS, view);
-    match close_until(context, &form).await {
+    match carry_out(context, &form).await {
         Ok(next) => Ok(context.note_and_redirect(form.pairs, &next)),
         Err(error) => {
             context.refuse_form(error.into(), form.pairs)?;
@@ -212,7 +235,12 @@ pub(super) async fn close(
 }
 
 /// Returns the address to go on to.
-async fn close_until(context: &StockContext, form: &PeriodClosingForm) -> Result<String, StockError> {
+async fn carry_out(context: &StockContext, form: &PeriodClosingForm) -> Result<String, StockError> {
+    if form.action == PeriodAction::Recompute {
+        stale_costs::note_all_stores(&context.page.stock).await?;
+        context.page.costs_asked.notify();
+        return Ok(PERIODS.to_owned());
+    }
     let day = parse_day("until", &form.until)?.ok_or_else(|| validation_error!("until", "bad-empty"))?;
     let reopens = closing::closed(context.db()).await?.is_some_and(|closed| day < closed);
     if reopens && !context.principal.may(ReopenBooks) {

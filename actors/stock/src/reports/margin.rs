@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 
 use db::QueryExt;
 use db::filter::SqlFilter;
+use domain::item::AMOUNT_CODE_PREFIX;
+use domain::item::group::GroupHistory;
 use domain::money::Money;
 use domain::quantity::Quantity;
 use sea_orm::{DatabaseConnection, DbErr, FromQueryResult};
@@ -16,7 +18,7 @@ use super::{METHOD, StockPeriod, stock_spec};
 use crate::catalogue::NamesByCode;
 use crate::day_sums_sql;
 use crate::rows::sum;
-use crate::setup;
+use crate::{former_suppliers, setup};
 
 pub(super) struct StockMarginReport;
 
@@ -74,10 +76,11 @@ async fn read_rows(period: &StockPeriod<'_>, key: &str) -> Result<Vec<MarginRow>
     let method = period.method;
     let cost = sum(&format!("-{method}"));
     let sold = sum("sold");
+    let is_amount = is_amount_sql();
     let revenue = sum("revenue");
     let text = format!(
         "SELECT {key} AS label, {sold} AS sold, {revenue} AS revenue, {cost} AS cost, \
-         COUNT(CASE WHEN {method} = 0 AND quantity < 0 THEN 1 END) AS free_days \
+         COUNT(CASE WHEN {method} = 0 AND (quantity < 0 OR {is_amount}) THEN 1 END) AS free_days \
          FROM {days} AS days WHERE kind IN ('sale', 'return', 'shortfall') \
          GROUP BY 1 HAVING {sold} <> 0 OR {revenue} <> 0 OR {cost} <> 0"
     );
@@ -101,12 +104,38 @@ async fn uncosted_revenue(
         "SELECT label, {revenue} AS revenue FROM ( \
             SELECT {key} AS label, store, {SOLD} AS sold_item, {revenue} AS revenue \
             FROM {days} AS days WHERE kind IN ('sale', 'return', 'shortfall') \
-            GROUP BY 1, 2, 3 HAVING SUM({}) = 0 AND SUM(quantity) < 0 AND SUM(revenue) > 0 \
+            GROUP BY 1, 2, 3 HAVING SUM({}) = 0 AND SUM(revenue) > 0 \
+            AND (SUM(quantity) < 0 OR COUNT(CASE WHEN {} THEN 1 END) > 0) \
          ) uncosted GROUP BY label",
-        period.method
+        period.method,
+        is_amount_sql()
     );
     let found: Vec<UncostedRow> = db::sql(text, values).fetch_rows(period.db).await?;
     Ok(found.into_iter().map(|row| (row.label, row.revenue)).collect())
+}
+
+/// Sales for an amount keep their codes here, since those have the name of the group as it was.
+fn group_sql(sold: &str) -> String {
+    let of_amount = format!("CASE WHEN {} THEN days.item ELSE '' END", is_amount_sql());
+    format!("COALESCE((SELECT item_group FROM stock_item WHERE code = {sold}), {of_amount})")
+}
+
+fn is_amount_sql() -> String {
+    format!("days.item LIKE '{AMOUNT_CODE_PREFIX}%'")
+}
+
+/// Adds the rows of sales for an amount to those of their groups.
+fn join_amounts(rows: &mut Vec<MarginRow>, uncosted: &mut BTreeMap<String, i64>, history: &GroupHistory) {
+    for amounts in Vec::from_iter(rows.extract_if(.., |row| row.label.starts_with(AMOUNT_CODE_PREFIX))) {
+        let label = history.current(&amounts.label[AMOUNT_CODE_PREFIX.len()..]);
+        if let Some(revenue) = uncosted.remove(&amounts.label) {
+            *uncosted.entry(label.clone()).or_default() += revenue;
+        }
+        match rows.iter_mut().find(|row| row.label == label) {
+            Some(group) => group.revenue += amounts.revenue,
+            None => rows.push(MarginRow { label, ..amounts }),
+        }
+    }
 }
 
 async fn read_table(period: StockPeriod<'_>, by: &str) -> ReportResult {
@@ -114,14 +143,18 @@ async fn read_table(period: StockPeriod<'_>, by: &str) -> ReportResult {
     let (by, key) = match by {
         "store" => ("store", "store".to_owned()),
         "day" => ("day", "CAST(day AS TEXT)".to_owned()),
-        "group" => ("group", format!("COALESCE((SELECT item_group FROM stock_item WHERE code = {sold}), '')")),
-        "supplier" => ("supplier", setup::supplier_sql("days.store", &sold)),
+        "group" => ("group", group_sql(&sold)),
+        "supplier" if period.is_before_upgrade => ("supplier", setup::supplier_sql("days.store", &sold)),
+        "supplier" => ("supplier", former_suppliers::supplier_on_day_sql("days.store", &sold, "days.day")),
         "style" => ("style", format!("COALESCE((SELECT product FROM stock_item WHERE code = {sold}), {sold})")),
         _ => ("item", sold),
     };
 
     let mut found = read_rows(&period, &key).await?;
     let mut uncosted = uncosted_revenue(&period, &key, &found).await?;
+    if by == "group" {
+        join_amounts(&mut found, &mut uncosted, &program::items::group_history(period.db).await?);
+    }
     if by == "supplier" {
         let suppliers = crate::suppliers::all(period.db).await?;
         let name = |id: &String| suppliers.get(id).map_or(id, |supplier| &supplier.name).clone();

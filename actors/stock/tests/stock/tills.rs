@@ -59,7 +59,10 @@ fn a_till_sees_the_stores_that_have_an_item_and_without_the_line_the_last_copy()
         assert!(admin.page("/stock/item?item=MILK&store=S1").await.contains("Available"));
         assert_eq!(cells(&admin, "/stock/orders?store=S1", &["item", "order"]).await, ["MILK 2", "BREAD 3"]);
 
-        copied(&mut shop, &format!("{} AND body LIKE '%BREAD%'", pieces_in_all(5))).await;
+        // An earlier copy may have the same figures already.
+        let as_of = live["as_of"].as_str().expect("a time");
+        let is_of_now = format!("EXISTS (SELECT 1 FROM stock_setting WHERE body LIKE '%{as_of}%')");
+        copied(&mut shop, &format!("{} AND body LIKE '%BREAD%' AND {is_of_now}", pieces_in_all(5))).await;
         shop.run(CUT).await;
         shop.run(r#"{"do":"settle","at":"2026-06-01T11:00:00+03:00"}"#).await;
         let last = ask_till(&mut shop).await;

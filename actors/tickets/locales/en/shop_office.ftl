@@ -130,6 +130,11 @@ office-field-email = Mail address
 office-field-email-help = Later mails about this order go there too.
 office-send = Send
 office-done-sent = The tickets are on their way.
+office-personal = Personal data
+office-personal-note = The tickets stay valid without a name. Erasing a customer on their own page does this to all their orders.
+office-customer = Open the customer
+office-erase = Erase the buyer from this order
+office-erase-sure = The buyer will hear of no change or cancellation. This cannot be undone. Erase them?
 
 ## Refunds
 office-refund = Refund tickets

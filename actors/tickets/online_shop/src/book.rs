@@ -12,6 +12,7 @@ use db::database::Database;
 use db::trail::{self, Redo, TrailAction};
 use db::writes::Writes;
 use db::{Executor, RawSql};
+use link::notifier::Notifier;
 use program::events::{Event, EventKind, EventPublisher};
 use program::feature::NodeContext;
 use runtime::actor::{Actor, Handle, Scope};
@@ -68,6 +69,8 @@ pub(crate) struct PurchaseBook {
     writer: ActorRef<ShopStep>,
     commits: broadcast::Sender<CommittedPurchases>,
     poll_interval: Duration,
+    /// It is rung when a purchase has come to wait for its customer.
+    pub(crate) new_buyers: Notifier,
 }
 
 pub(crate) struct CommitListener {
@@ -97,16 +100,20 @@ impl PurchaseBook {
         let commits = broadcast::Sender::new(COMMITS_REMEMBERED);
         let announced = commits.clone();
         let events = context.events.clone();
+        let new_buyers = Notifier::default();
+        let bell = new_buyers.clone();
         let spec = ChildSpec::of("shop/book", "purchase_writer", move || PurchaseWriter {
             database: database.clone(),
             clock: clock.clone(),
             commits: announced.clone(),
             events: events.clone(),
+            new_buyers: bell.clone(),
             waiting: BTreeMap::new(),
         });
         PurchaseBook {
             writer: context.tree.child(spec.mailbox(MAILBOX, Overflow::Refuse)).reference(),
             commits,
+            new_buyers,
             poll_interval: if is_shared { SHARED_POLL_INTERVAL } else { SINGLE_POLL_INTERVAL },
         }
     }
@@ -152,6 +159,7 @@ impl Event for TicketOrderChanged<'_> {
 
 struct PurchaseWriter {
     events: EventPublisher,
+    new_buyers: Notifier,
     database: Database,
     clock: Clock,
     commits: broadcast::Sender<CommittedPurchases>,
@@ -197,6 +205,9 @@ impl PurchaseWriter {
         self.events.publish(&transaction, &events).await?;
         transaction.commit().await?;
 
+        if changed.values().any(Purchase::awaits_customer) {
+            self.new_buyers.notify();
+        }
         self.commits.send(Arc::new(changed)).ok();
         replies.into_iter().for_each(|reply| reply());
         Ok(())

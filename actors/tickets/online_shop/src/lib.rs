@@ -9,6 +9,7 @@
 //! Must never: see the number of a card.
 
 mod book;
+mod buyers;
 mod exchange;
 mod letters;
 mod mirror_cache;
@@ -26,6 +27,7 @@ mod worker;
 use std::sync::Arc;
 
 use db::database::Database;
+use program::customers::CustomerFinder;
 use program::feature::{NodeContext, Registration};
 use program::mail::Mailer;
 use program::recovery::FeatureRecovery;
@@ -53,6 +55,7 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
 
 pub struct TicketShopPorts {
     pub pricing: Arc<dyn ShopPricing>,
+    pub find_customer: CustomerFinder,
     /// This process also does the work that no request asks for. Several may.
     pub is_active: bool,
 }
@@ -89,6 +92,8 @@ impl TicketShop {
 /// | `shop/letters` | mails tickets and news | buyers have their tickets on the page |
 /// | `shop/audit` | looks for payments that a restore has lost | they wait |
 /// | `shop/waiting` | offers free seats to the waiting lists | those seats are on general sale |
+/// | `shop/buyers` | makes buyers customers | their orders are missing on their pages |
+/// | `shop/erasures` | takes erased customers off their orders | the orders keep their names |
 /// | `shop/prune` | deletes old purchases | they stay longer |
 pub fn register(context: &mut NodeContext, ports: TicketShopPorts) -> Registration {
     context.tree.group("shop", Strategy::OneForOne);
@@ -108,6 +113,7 @@ pub fn register(context: &mut NodeContext, ports: TicketShopPorts) -> Registrati
     posters::register(context);
     if ports.is_active {
         worker::register(&mut context.tree, &shop);
+        buyers::register(context, &shop, ports.find_customer);
     }
     waiting::register(context, &shop, ports.is_active);
     Ok(Some(crate::pages::shop_office::pages(shop)))

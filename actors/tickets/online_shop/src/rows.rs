@@ -29,6 +29,7 @@ pub(crate) const PURCHASES: UpsertSpec = UpsertSpec {
         "trouble",
         "venue_turn",
         "due_ms",
+        "customer",
         "body",
     ],
 };
@@ -46,7 +47,7 @@ pub(crate) fn read<T: DeserializeOwned>(body: &[u8]) -> Result<T, DbErr> {
     decode(body).map_err(|error| DbErr::Custom(format!("a record of the online shop cannot be read: {error}")))
 }
 
-pub(crate) fn values(purchase: &Purchase) -> [Value; 13] {
+pub(crate) fn values(purchase: &Purchase) -> [Value; 14] {
     let due_ms = if purchase.progress.letters.is_empty() { purchase.due_ms() } else { Some(LETTER_DUE) };
     [
         purchase.id.to_string().into(),
@@ -61,6 +62,7 @@ pub(crate) fn values(purchase: &Purchase) -> [Value; 13] {
         purchase.trouble.as_ref().map(|trouble| word_of(trouble).to_owned()).into(),
         purchase.venue_turn().into(),
         due_ms.into(),
+        Some(purchase.customer.clone()).filter(|id| !id.is_empty() || purchase.awaits_customer()).into(),
         to_body(purchase).into(),
     ]
 }

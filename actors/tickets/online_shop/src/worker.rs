@@ -136,12 +136,13 @@ impl TicketShop {
     async fn send_letter(&self, purchase: Purchase) -> Result<(), ShopError> {
         let Some(letter) = purchase.progress.letters.first().copied() else { return Ok(()) };
         let active = self.settings.current().await?;
-        let queued =
-            self.mailer.statement(letters::compose(&purchase, letter, &active.settings, &self.clock.directory()));
+        let compose = || letters::compose(&purchase, letter, &active.settings, &self.clock.directory());
+        // A buyer who was erased gets no more letters.
+        let queued = (!purchase.buyer.email.is_empty()).then(|| self.mailer.statement(compose())).transpose();
         let id = purchase.id;
         let number = purchase.progress.letters_sent;
         let failure = queued.as_ref().err().map(|refusal| refusal.text().to_owned());
-        let statement = queued.ok();
+        let statement = queued.ok().flatten();
         let done = self.book.run(&purchase.store, vec![id], move |shop| {
             shop.ledger.apply(id, PurchaseEvent::LetterDone { number, failure }, shop.now)?;
             shop.statements.extend(statement);

@@ -16,6 +16,7 @@ use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::ReportBuilder;
 use web::texts::Localizer;
 
+use super::agents::AgentNames;
 use super::move_question::{self, MoveRequest};
 use super::picture::{PlanTemplate, SEATS};
 use super::{ManagerPage, agents, change_venue, schedule, session_edit};
@@ -32,11 +33,13 @@ use crate::venue::planning::SessionEdit;
 use crate::venue::{Holdings, Venue};
 use crate::wording::read_numbers;
 
-fn holder_name(l10n: &Localizer, mark: &SeatMark) -> String {
+fn holder_name(l10n: &Localizer, mark: &SeatMark, agents: &AgentNames) -> String {
     match mark {
         SeatMark::Allotted(SHOP) => l10n.tr("word-online-shop"),
         SeatMark::Allotted(till) => l10n.tr_with("session-for-till", [("name", till.to_string().into())]),
-        SeatMark::Quota(agent) => l10n.tr_with("session-for-agent", [("name", agent.as_str().into())]),
+        SeatMark::Quota(agent) => {
+            l10n.tr_with("session-for-agent", [("name", agents.get(agent).unwrap_or(agent).into())])
+        }
         SeatMark::Blocked | SeatMark::Reserved(_) => l10n.tr("session-for-nobody"),
     }
 }
@@ -46,12 +49,12 @@ fn seats_form(
     here: &str,
     plan: &SeatingPlan,
     tills: &BTreeMap<TillId, Holdings>,
-    agents: BTreeSet<String>,
+    agents: &AgentNames,
 ) -> Form {
-    let holder = |value: String, mark| choice(value, holder_name(l10n, &mark));
+    let holder = |value: String, mark| choice(value, holder_name(l10n, &mark, agents));
     let mut holders = vec![holder("nobody:".to_owned(), SeatMark::Blocked)];
     holders.extend(tills.keys().map(|till| holder(format!("till:{till}"), SeatMark::Allotted(*till))));
-    holders.extend(agents.into_iter().map(|agent| holder(format!("agent:{agent}"), SeatMark::Quota(agent))));
+    holders.extend(agents.keys().map(|agent| holder(format!("agent:{agent}"), SeatMark::Quota(agent.clone()))));
 
     let mut zones = vec![choice("", l10n.tr("session-chosen"))];
     zones.extend(plan.zones_in_use().map(|(_, zone)| choice(&zone.name, &zone.name)));
@@ -108,9 +111,15 @@ fn readmission_section(l10n: &Localizer, here: &str, count: usize) -> Section {
     section
 }
 
-fn describe_rule(l10n: &Localizer, plan: &SeatingPlan, mark: &SeatMark, seats: &BTreeSet<SeatNo>) -> (String, String) {
+fn describe_rule(
+    l10n: &Localizer,
+    plan: &SeatingPlan,
+    mark: &SeatMark,
+    seats: &BTreeSet<SeatNo>,
+    agents: &AgentNames,
+) -> (String, String) {
     const NAMED_MAX: usize = 40;
-    let holder = holder_name(l10n, mark);
+    let holder = holder_name(l10n, mark, agents);
     let mut names: Vec<String> = seats.iter().take(NAMED_MAX).map(|seat| plan.name_of(*seat)).collect();
     names.dedup();
     (holder, l10n.tr_with("session-rule", [("count", seats.len().into()), ("name", names.join(", ").into())]))
@@ -169,8 +178,9 @@ async fn render(page: &ManagerPage, id: SessionId, seat: Option<SeatNo>, flash: 
     seats.html =
         PlanTemplate { l10n, plan: &plan, live, states: SeatState::VARIANTS, is_for_manager: true, prices, chosen }
             .html()?;
-    seats.facts = rules.iter().map(|(mark, seats)| describe_rule(l10n, &plan, mark, seats)).collect();
-    seats.forms.push(seats_form(l10n, &here, &plan, &tills, agents::names(page).await?));
+    let agents = agents::names(page).await?;
+    seats.facts = rules.iter().map(|(mark, seats)| describe_rule(l10n, &plan, mark, seats, &agents)).collect();
+    seats.forms.push(seats_form(l10n, &here, &plan, &tills, &agents));
     if session.scale.is_empty() {
         seats.note = l10n.tr("session-revived");
     }
@@ -242,10 +252,10 @@ enum SessionAction {
 }
 
 impl SessionForm {
-    fn mark(&self, agents: &BTreeSet<String>) -> SeatMark {
+    fn mark(&self, agents: &AgentNames) -> SeatMark {
         match self.kept_for.split_once(':') {
             Some(("till", till)) => till.parse().map_or(SeatMark::Blocked, |till| SeatMark::Allotted(TillId(till))),
-            Some(("agent", name)) if agents.contains(name) => SeatMark::Quota(name.to_owned()),
+            Some(("agent", name)) if agents.contains_key(name) => SeatMark::Quota(name.to_owned()),
             _ => SeatMark::Blocked,
         }
     }

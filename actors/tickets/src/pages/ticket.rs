@@ -104,7 +104,14 @@ pub(super) struct OwedQuery {
 
 pub(super) async fn owed(page: Page<ViewSales, TicketServer>, query: Query<Lenient<OwedQuery>>) -> HttpResult {
     let l10n = &page.l10n;
-    let mut owed = page.run(l10n, |venue, _| Ok(Vec::from_iter(venue.refund_rules().owed_tickets().cloned()))).await?;
+    let owed = page.run(l10n, |venue, _| {
+        let mut owed = Vec::from_iter(venue.refund_rules().owed_tickets().cloned());
+        for agent in owed.iter_mut().filter_map(|sold| sold.ticket.terms.agent.as_mut()) {
+            *agent = venue.agents().present_name(agent).to_owned();
+        }
+        Ok(owed)
+    });
+    let mut owed = owed.await?;
     owed.sort_by_key(|sold| (sold.ticket.starts, sold.issue.till, sold.issue.number));
     let table = ReportBuilder::new(&owed)
         .text("number", |sold| sold.number())

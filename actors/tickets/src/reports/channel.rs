@@ -8,7 +8,10 @@ use crate::ticket::{Ticket, TicketIssue};
 use crate::venue::agents::AGENTS;
 
 const ONLINE_SHOP: &str = "online_shop";
-const AGENT_PREFIX: &str = "agent:";
+pub(super) const AGENT_PREFIX: &str = "agent:";
+/// An agent's new name is an entry of this day, so that it reaches the head office and lies in no period. Its `tariff` is
+/// the name, and its `count` the time of the change in Unix milliseconds.
+pub(super) const DAY_OF_NAMES: &str = "1970-01-01";
 
 /// Returns the channel as entries store it. That of the box office is empty.
 pub(crate) fn channel_of(ticket: &Ticket, issue: &TicketIssue) -> String {

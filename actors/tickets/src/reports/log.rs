@@ -16,7 +16,7 @@ use domain::rounding;
 use domain::vat::VatRate;
 use sea_orm::Value;
 
-use super::channel::channel_of;
+use super::channel::{AGENT_PREFIX, DAY_OF_NAMES, channel_of};
 use crate::VenueTime;
 use crate::ids::SessionId;
 use crate::plan::SeatNo;
@@ -142,6 +142,17 @@ impl ReportLog {
         let common_rate = first_rate.filter(|rate| setup.shows.iter().all(|show| show.vat == *rate));
         self.ordered.push(db::sql(FILL_TAX, [common_rate.map_or(0, VatRate::millionths).into()]));
         self.sessions.note_changes();
+    }
+
+    pub(crate) fn agent_renamed(&mut self, agent: &str, name: &str, now: VenueTime) {
+        let insert = format!(
+            "INSERT INTO ticket_entry (id, kind, business_day, tax, at, count, session, tariff, amount, channel)
+            VALUES ($1, 'agent', '{DAY_OF_NAMES}', 0, $2, $3, 0, $4, 0, $5)"
+        );
+        let id = format!("agent {}", uuid::Uuid::now_v7());
+        let channel = format!("{AGENT_PREFIX}{agent}");
+        let values = [id.into(), time(now.naive_local()), now.timestamp_millis().into(), name.into(), channel.into()];
+        self.ordered.push(db::sql(insert, values));
     }
 
     pub(crate) fn sale(&mut self, ticket: &Ticket, issue: &TicketIssue, show: Option<&Show>, has_seat: bool) {

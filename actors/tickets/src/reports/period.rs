@@ -35,7 +35,8 @@ const SAME_SESSION: &str = "s.store = e.store AND s.id = e.session";
 pub(super) fn facts(counted: CountedDay) -> String {
     let by_own_day = format!(
         "SELECT e.business_day AS day, {OF_SESSION}, {OF_ENTRY}
-        FROM entries e LEFT JOIN sessions s ON {SAME_SESSION} WHERE e.business_day BETWEEN $1 AND $2"
+        FROM entries e LEFT JOIN sessions s ON {SAME_SESSION}
+        WHERE e.business_day BETWEEN $1 AND $2 AND e.kind <> 'agent'"
     );
     match counted {
         CountedDay::OfSale => format!("({by_own_day}) AS facts"),

@@ -5,7 +5,7 @@ use domain::ids::TillId;
 use sea_orm::FromQueryResult;
 use web::report::{ColumnShare, ReportBuilder, ReportCell, ReportColumn, ReportResult, percent};
 
-use super::channel::{channel_cell, machine_cell};
+use super::channel::{AGENT_PREFIX, DAY_OF_NAMES, channel_cell, machine_cell};
 use super::period::{CountedDay, TicketPeriod, facts};
 
 const SESSION_DAY: &str = "session_day";
@@ -129,6 +129,16 @@ fn label<T: ToString>(key: &Option<T>) -> String {
     key.as_ref().map(T::to_string).unwrap_or_default()
 }
 
+/// Gives each agent among sums by channel its present name.
+fn with_agent_names(sums: &str) -> String {
+    let columns = SUMS.map(|sum| sum.name).join(", ");
+    format!(
+        "SELECT store, COALESCE((SELECT '{AGENT_PREFIX}' || n.tariff FROM entries n WHERE n.business_day = '{DAY_OF_NAMES}'
+            AND n.store = sums.store AND n.channel = sums.channel ORDER BY n.count DESC, n.id DESC LIMIT 1), channel) AS channel,
+        {columns} FROM ({sums}) AS sums"
+    )
+}
+
 pub(super) async fn table(period: TicketPeriod<'_>, grouping: TicketGrouping, by: &str) -> ReportResult {
     let is_by_session = by == SESSION_DAY || grouping == TicketGrouping::Session;
     let facts = facts(if is_by_session { CountedDay::OfSession } else { CountedDay::OfSale });
@@ -138,7 +148,11 @@ pub(super) async fn table(period: TicketPeriod<'_>, grouping: TicketGrouping, by
     let sums = SUMS.map(sum).join(", ");
     let keys = grouping.keys();
     let condition = grouping.condition();
-    let select = format!("SELECT {keys}, {sums} FROM {facts} WHERE {condition} GROUP BY {keys} ORDER BY {keys}");
+    let mut select = format!("SELECT {keys}, {sums} FROM {facts} WHERE {condition} GROUP BY {keys}");
+    if grouping == TicketGrouping::Channel {
+        select = with_agent_names(&select);
+    }
+    let select = format!("{select} ORDER BY {keys}");
     let rows: Vec<SumsRow> = period.rows(&select).await?;
 
     let table = with_takings(grouping.key_columns(period, ReportBuilder::new(rows)));

@@ -301,6 +301,9 @@ pub struct Purchase {
     pub expires_ms: i64,
     pub receipt: ReceiptId,
     pub buyer: TicketBuyer,
+    /// It is the id of the customer who has the buyer's address. An order gets it soon after its tickets.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub customer: String,
     pub wish: SeatWish,
     pub promo_code: String,
     pub is_offer: bool,
@@ -325,6 +328,18 @@ impl Purchase {
     /// Returns the local time at which its session ends.
     pub fn ends(&self) -> Option<NaiveDateTime> {
         self.tickets.first().map(|bought| bought.current().grant.until)
+    }
+
+    pub fn awaits_customer(&self) -> bool {
+        self.status == PurchaseStatus::Issued && self.customer.is_empty() && !self.buyer.email.is_empty()
+    }
+
+    /// The tickets stay valid, and money still goes back to the card.
+    pub fn erase_buyer(&mut self) {
+        self.buyer = TicketBuyer { language: self.buyer.language, ..TicketBuyer::default() };
+        self.customer.clear();
+        self.payment.iter_mut().for_each(|payment| payment.email.clear());
+        self.trouble.take_if(|trouble| matches!(trouble, PurchaseTrouble::MailFailed(_)));
     }
 
     pub fn has_tickets_to_send(&self) -> bool {

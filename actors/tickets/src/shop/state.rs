@@ -96,6 +96,9 @@ pub enum PurchaseEvent {
     Resent {
         email: String,
     },
+    /// The customer with this id has the buyer's address.
+    Identified(String),
+    BuyerErased,
     /// `None` dismisses the trouble.
     Troubled(Option<PurchaseTrouble>),
 }
@@ -245,6 +248,7 @@ impl ShopState {
             expires_ms: now.timestamp_millis(),
             receipt: ReceiptId(Uuid::now_v7()),
             buyer: new.buyer,
+            customer: String::new(),
             wish: new.wish,
             promo_code: new.promo_code,
             is_offer: new.offer_minutes.is_some(),
@@ -362,6 +366,14 @@ impl ShopState {
                 purchase.trouble.take_if(|trouble| matches!(trouble, PurchaseTrouble::MailFailed(_)));
                 if !purchase.progress.letters.contains(&PurchaseLetter::Tickets) {
                     purchase.progress.letters.push(PurchaseLetter::Tickets);
+                }
+            }
+            PurchaseEvent::Identified(customer) if purchase.awaits_customer() => purchase.customer = customer,
+            PurchaseEvent::Identified(_) => {}
+            PurchaseEvent::BuyerErased => {
+                purchase.erase_buyer();
+                if purchase.status == PurchaseStatus::Issued {
+                    purchase.tell_venue();
                 }
             }
             PurchaseEvent::Troubled(trouble) => {

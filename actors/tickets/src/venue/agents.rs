@@ -56,6 +56,10 @@ pub(crate) enum AgentChange {
         agent: String,
         hash: Option<AgentTokenHash>,
     },
+    Renamed {
+        agent: String,
+        name: String,
+    },
     Sale {
         id: Uuid,
         sale: AgentSale,
@@ -67,6 +71,7 @@ impl AgentChange {
     pub(super) fn key(&self) -> Option<String> {
         match self {
             AgentChange::Token { agent, .. } => Some(format!("agent {agent}")),
+            AgentChange::Renamed { agent, .. } => Some(format!("agent's name {agent}")),
             AgentChange::Sale { id, .. } => Some(format!("agent's sale {id}")),
             AgentChange::SigningKey(_) => None,
         }
@@ -77,6 +82,7 @@ impl AgentChange {
             AgentChange::Token { agent, hash } => {
                 TrailAction::new(crate::RECOVERY.area, if hash.is_some() { "saved" } else { "removed" }, agent)
             }
+            AgentChange::Renamed { name, .. } => TrailAction::new(crate::RECOVERY.area, "saved", name),
             AgentChange::Sale { .. } | AgentChange::SigningKey(_) => TrailAction::new("", "", ""),
         }
     }
@@ -138,16 +144,22 @@ fn taxed_price(ticket: &Ticket, rules: &TaxRules) -> TaxedPrice {
 pub(crate) struct VenueAgents {
     /// It has the agents that were made on the page, by name. Those of the settings file are not stored.
     tokens: SingleRecord<BTreeMap<String, AgentTokenHash>>,
+    /// An agent's first name stays its id. This has the present names of those that were renamed.
+    renamed: SingleRecord<BTreeMap<String, String>>,
     sales: RecordTable<Uuid, AgentSale>,
 }
 
 impl VenueAgents {
     pub(super) fn tables(&mut self) -> Vec<NamedTable<'_>> {
-        vec![("agents", &mut self.tokens), ("agent_sale", &mut self.sales)]
+        vec![("agents", &mut self.tokens), ("agent_names", &mut self.renamed), ("agent_sale", &mut self.sales)]
     }
 
     pub(crate) fn names(&self) -> BTreeSet<String> {
         self.tokens.keys().cloned().collect()
+    }
+
+    pub(crate) fn present_name<'a>(&'a self, agent: &'a str) -> &'a str {
+        self.renamed.get(agent).map_or(agent, String::as_str)
     }
 
     pub(crate) fn with_token(&self, hash: blake3::Hash) -> Option<String> {
@@ -183,6 +195,13 @@ impl Venue {
             max = AGENTS_MAX
         );
         self.apply_agent_change(AgentChange::Token { agent: name.to_owned(), hash: Some(hash.into()) }, now);
+        Ok(())
+    }
+
+    /// Its token, quotas and sales stay its own, and reports show the new name.
+    pub(crate) fn rename_agent(&mut self, agent: &str, name: &str, now: VenueTime) -> Result<(), ValidationError> {
+        check_name(name)?;
+        self.apply_agent_change(AgentChange::Renamed { agent: agent.to_owned(), name: name.to_owned() }, now);
         Ok(())
     }
 
@@ -344,6 +363,10 @@ impl Venue {
             }
             AgentChange::Token { agent, hash: None } => {
                 self.agents.tokens.remove(&agent);
+            }
+            AgentChange::Renamed { agent, name } => {
+                self.log.agent_renamed(&agent, &name, now);
+                self.agents.renamed.insert(agent, name);
             }
             AgentChange::Sale { id, sale } => {
                 self.agents.sales.insert(id, sale);

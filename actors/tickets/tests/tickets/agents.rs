@@ -138,12 +138,14 @@ fn a_return_keeps_the_fee_unless_the_session_is_cancelled_and_added_tax_is_count
         assert_eq!(tours.sell(FIRST, 2).await.unwrap()["total"], "220.00");
         assert_eq!(tours.take_back(FIRST, &[1]).await.unwrap()["refunded"], "33.00");
 
+        post(&admin, PAGE, "do=rename&agent=Tours&new_name=Coaches").await.unwrap();
+        post(&admin, PAGE, "do=add&name=coaches").await.expect_err("the name is taken");
         post(&admin, "/sessions/1", "do=cancel").await.unwrap();
-        assert!(admin.page("/tickets/owed").await.contains("Tours"));
+        assert!(admin.page("/tickets/owed").await.contains("Coaches"));
         house.pass(30 * 24 * 60).await;
         assert_eq!(of_tickets(&tours.read(FIRST).await.unwrap(), "state"), ["returned", "cancelled"]);
         assert_eq!(tours.take_back(FIRST, &[1, 2]).await.unwrap()["refunded"], "143.00");
-        assert_at_both(&house, "channel", &["channel,net,tax", "Tours,77.00,7.00"]).await;
+        assert_at_both(&house, "channel", &["channel,net,tax", "Coaches,77.00,7.00"]).await;
         house.close().await;
     });
 }

@@ -308,3 +308,40 @@ fn the_inbox_tells_of_receipts_that_wait_and_of_a_venue_that_is_away() {
         online.close().await;
     });
 }
+
+#[test]
+fn a_buyer_is_one_customer_for_all_their_orders_and_is_erased_from_both_nodes() {
+    in_system(async {
+        let online = OnlineHouse::open(0, 0).await;
+        let owner = &online.owner;
+        let session = online.on_sale(RED, 120).await;
+        let mut ids = Vec::new();
+        for (seat, email) in (0..).zip(["quill@example.com", "Quill@example.com", "inkwell@example.com"]) {
+            let order = online.buyer(email).buy(session, &[seat]).await;
+            ids.push(online.purchase_when(order, "its customer", |it| !it.customer.is_empty()).await.customer);
+            until("the account", async || owner.try_page(&format!("/api/accounts/customers/{}", ids[0])).await).await;
+        }
+        assert!(ids[0] == ids[1] && ids[0] != ids[2]);
+        let customer = format!("/api/accounts/customers/{}", ids[0]);
+        let page = format!("/accounts/{}", owner.json(&customer).await["owner"]);
+        assert!(owner.page(&page).await.contains(ORDER));
+        let copy = owner.json(&format!("{customer}/personal-data")).await;
+        assert_eq!(copy["records"][0]["elsewhere"]["ticket_orders"][1]["number"], 1);
+
+        owner.submit(&page, &[("do", "erase")]).await;
+        owner.submit("/online-sales/orders/S1/3", &[("do", "erase")]).await;
+        let office = &online.office_database().reader;
+        let venue = online.server().database.reader;
+        sandbox::office::until_ok("the erasure", async || {
+            let mut left = scratch::rows::<Vec<u8>>(office, "SELECT body FROM ticket_purchase", []).await.unwrap();
+            left.extend(scratch::rows::<Vec<u8>>(&venue, "SELECT body FROM record", []).await.unwrap());
+            let trail = "SELECT body FROM trail_action WHERE redo_kind = 'ticket_purchase'";
+            left.extend(scratch::rows::<String>(office, trail, []).await.unwrap().into_iter().map(String::into_bytes));
+            let texts = left.iter().map(|body| String::from_utf8_lossy(body));
+            texts.into_iter().find(|text| text.contains("@example.com")).map_or(Ok(()), |text| Err(text.into_owned()))
+        })
+        .await;
+        assert_eq!(owner.json(&format!("{API}/S1/1")).await["stage"], "issued");
+        online.close().await;
+    });
+}

@@ -69,9 +69,10 @@ impl CustomerSearch {
                 alternatives.push(vec![SearchKey::Beginning(format!("{PHONE_BACKWARDS}{}", backwards(&digits)))]);
             }
         } else if !typed.is_empty() {
-            let words =
-                typed_words(&SearchText::new(typed)).map(|word| SearchKey::Beginning(word.to_owned())).collect();
-            alternatives.push(words);
+            let mut words = Vec::from_iter(typed_words(&SearchText::new(typed)).map(str::to_owned));
+            // The longest word fits the fewest customers, so it is looked up first.
+            words.sort_by_key(|word| std::cmp::Reverse(word.len()));
+            alternatives.push(words.into_iter().map(SearchKey::Beginning).collect());
             alternatives.push(vec![SearchKey::Beginning(format!("{EMAIL}{}", typed.to_lowercase()))]);
         }
         alternatives.retain(|keys| !keys.is_empty());
@@ -111,9 +112,14 @@ impl Catalogue {
                     SearchKey::Beginning(beginning) => [beginning.into(), format!("{beginning}\u{10ffff}").into()],
                 });
             }
-            let having = vec!["SELECT customer FROM customer_word WHERE word BETWEEN ? AND ?"; keys.len()];
-            let select =
-                format!("SELECT body FROM customer WHERE key IN ({} LIMIT {RANKED_MAX})", having.join(" INTERSECT "));
+            // Unlike an intersection, this stops at the limit, however many customers each word has.
+            let further =
+                " AND EXISTS (SELECT 1 FROM customer_word b WHERE b.customer = a.customer AND +b.word BETWEEN ? AND ?)";
+            let select = format!(
+                "SELECT body FROM customer WHERE key IN \
+                 (SELECT customer FROM customer_word a WHERE word BETWEEN ? AND ?{} LIMIT {RANKED_MAX})",
+                further.repeat(keys.len() - 1)
+            );
             for body in db::sql(select, values).fetch_column::<Vec<u8>>(self.reader()).await? {
                 let customer: CustomerRecord = decode(&body)?;
                 if found.iter().all(|known| known.id != customer.id) {

@@ -6,7 +6,7 @@ use std::sync::{Arc, PoisonError};
 use chrono::{DateTime, FixedOffset};
 use db::{Executor, QueryExt};
 use domain::ids::{ItemCode, StoreId};
-use domain::money::Money;
+use domain::money::{Money, Price};
 use domain::prices::{ItemPrices, PriceQuery};
 use domain::promotion::{LineFacts, PromotionRules};
 use messages::v1::catalogue::Item;
@@ -70,6 +70,15 @@ impl Catalogue {
             self.with_prices(&item.code.clone(), |prices, query| prices.put_on(item, query)).await?;
         }
         Ok(items)
+    }
+
+    /// Returns what a customer on the price list with this id pays before promotions. An empty id means no list.
+    pub async fn price_on_list(&self, item: &Item, list: &str) -> Result<Price, DbErr> {
+        if list.is_empty() || !item.discountable {
+            return Ok(item.price);
+        }
+        let listed = self.with_prices(&item.code, |prices, query| prices.list_price(query, list)).await?;
+        Ok(listed.flatten().map_or(item.price, |price| price.min(item.price)))
     }
 
     /// Notes the item's least, members' and staff prices.

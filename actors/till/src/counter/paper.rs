@@ -20,6 +20,7 @@ use messages::v1::till::{OpenCheck, Printout, Slip, TerminalNotice, TillError, T
 use super::light::FiscalLight;
 use super::printing::{PrintQueue, PrintSubject, PrinterJob};
 use super::{Devices, device_error};
+use crate::customers;
 use crate::storage::store::{self, TillChanges};
 use crate::till_state::{TillState, read_error, refused};
 use crate::till_status::JournalRecord;
@@ -60,7 +61,7 @@ impl Devices {
         let copy = store::copies(database, receipt.sequence).await.map_err(read_error)? + 1;
         let permitted = till_state.permit(RightRequest::Right(TillRight::Reprint)).await?;
 
-        let job = self.receipt_job(till_state, &receipt, Some(copy));
+        let job = self.receipt_job(till_state, &receipt, Some(copy)).await;
         self.print(till_state, job).await?;
         self.print_coupons(till_state, &receipt).await?;
         self.slips.extend(copies_of_slips(till_state, &receipt).await?);
@@ -78,7 +79,7 @@ impl Devices {
         receipt: Receipt,
     ) -> Result<TillReply, TillError> {
         let permitted = till_state.permit(RightRequest::Right(TillRight::Reprint)).await?;
-        let job = PrinterJob { subject: PrintSubject::Other, ..self.receipt_job(till_state, &receipt, Some(1)) };
+        let job = PrinterJob { subject: PrintSubject::Other, ..self.receipt_job(till_state, &receipt, Some(1)).await };
         self.print(till_state, job).await?;
 
         let number = format!("{}-{}", receipt.till, receipt.sequence);
@@ -113,7 +114,7 @@ impl Devices {
         let Some(receipt) = reply.receipt.as_deref().filter(|receipt| !receipt.is_paid_online()) else { return };
         let opens_drawer = receipt.tenders.iter().any(|tender| tender.tender == TenderKind::Cash);
         if !till_state.has_fiscal_printer() {
-            return self.queue_receipt(till_state, receipt, opens_drawer);
+            return self.queue_receipt(till_state, receipt, opens_drawer).await;
         }
 
         let till = till_state.settings.till;
@@ -122,7 +123,7 @@ impl Devices {
         }
         let is_wanted = till_state.section::<ReceiptText>().print_sales || till_state.settings.training;
         if is_wanted && self.printer.is_some() {
-            let job = self.receipt_job(till_state, receipt, None);
+            let job = self.receipt_job(till_state, receipt, None).await;
             if let Err(error) = self.print(till_state, job).await {
                 tracing::warn!(%till, %error, receipt = receipt.sequence, "the receipt was not printed");
             }
@@ -133,11 +134,12 @@ impl Devices {
     }
 
     /// Leaves a receipt and its coupons to the printer, if there is one, without waiting for it.
-    pub(crate) fn queue_receipt(&mut self, till_state: &TillState, receipt: &Receipt, opens_drawer: bool) {
+    pub(crate) async fn queue_receipt(&mut self, till_state: &TillState, receipt: &Receipt, opens_drawer: bool) {
         let fiscal_paper = self.fiscal_paper().filter(|_| receipt.fiscal.is_some());
         let is_paperless = std::mem::take(&mut self.is_paperless);
         let Some(printer) = &self.printer else { return };
-        let mut job = if is_paperless { PrinterJob::default() } else { self.receipt_job(till_state, receipt, None) };
+        let mut job =
+            if is_paperless { PrinterJob::default() } else { self.receipt_job(till_state, receipt, None).await };
         job.document = fiscal_paper.filter(|_| !is_paperless).unwrap_or(job.document);
         job.opens_drawer = opens_drawer && !till_state.settings.training;
         job.document.extend(self.coupons(till_state, receipt));
@@ -169,10 +171,12 @@ impl Devices {
         }
     }
 
-    fn receipt_job(&self, till_state: &TillState, receipt: &Receipt, copy: Option<u32>) -> PrinterJob {
+    async fn receipt_job(&self, till_state: &TillState, receipt: &Receipt, copy: Option<u32>) -> PrinterJob {
         let made_at = TillAddress { store: receipt.store.clone(), till: receipt.till };
         let till_name = till_state.catalogue.directory().till_name(&made_at).map(str::to_owned);
-        let paper = PrintContext { copy, till_name, ..self.paper(till_state) };
+        let customer = customers::of_receipt(till_state, receipt.customer.as_deref()).await;
+        let customer = customer.map(|customer| customer.name).unwrap_or_default();
+        let paper = PrintContext { copy, till_name, customer, ..self.paper(till_state) };
         let document = receipt_text::receipt(&till_state.section(), receipt, &paper);
         PrinterJob { document, opens_drawer: false, subject: PrintSubject::Receipt(receipt.sequence) }
     }

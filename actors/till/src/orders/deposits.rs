@@ -155,8 +155,12 @@ fn draft(till_state: &TillState, task: OrderTask, amount: Money) -> Result<Recei
     let rates = task.order.terms.lines.iter().map(|line| line.vat_rate).filter(|rate| *rate != VatRate::None);
     line.traits.fiscal.advance_vat = rates.max_by_key(|rate| rate.millionths());
 
+    let customer = Some(task.order.terms.customer.id.clone()).filter(|id| !id.is_empty());
     let mut draft = ReceiptDraft::open(opening);
     draft.decide(&ReceiptInput::ForOrder(Box::new(task))).map_err(refused)?;
     draft.decide(&ReceiptInput::Add(vec![line])).map_err(refused)?;
+    if let Some(number) = customer {
+        draft.decide(&ReceiptInput::Customer { number }).map_err(refused)?;
+    }
     Ok(draft)
 }

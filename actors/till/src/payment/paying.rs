@@ -151,9 +151,11 @@ impl Till {
     }
 
     pub(crate) async fn finish_and_hand_over(&mut self) -> Result<TillReply, TillError> {
+        let customer = self.accounts.record(&self.till_state).cloned();
         let reply = Box::pin(self.finish_receipt()).await?;
         self.devices.hand_over(&self.till_state, &reply).await;
-        Ok(reply)
+        // A screen offers to mail the receipt to this customer.
+        Ok(TillReply { customers: customer.map(|customer| vec![customer]), ..reply })
     }
 
     /// Pays out a return without a receipt.

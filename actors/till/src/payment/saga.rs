@@ -298,7 +298,7 @@ impl Till {
         if !self.till_state.has_fiscal_printer()
             && let Some(receipt) = reply.receipt.as_deref().filter(|receipt| !receipt.is_paid_online())
         {
-            self.devices.queue_receipt(&self.till_state, receipt, false);
+            self.devices.queue_receipt(&self.till_state, receipt, false).await;
         }
         Ok(reply)
     }

@@ -25,6 +25,7 @@ use messages::v1::till::{TillError, TillReply};
 
 use crate::counter::Devices;
 use crate::counter::terminal::pending_request;
+use crate::customers;
 use crate::participants::Participants;
 use crate::sale::draft::ReceiptDraft;
 use crate::sale::expiry;
@@ -94,7 +95,7 @@ impl Till {
 
         let parked = take_parked(till_state, uid).await?;
         let notes = open_recalled(till_state, devices, participants, parked).await?;
-        accounts.identify_in_background(till_state);
+        Box::pin(accounts.recognise(till_state)).await?;
         let last = till_state.receipt().and_then(|receipt| receipt.lines().last()).map(|line| line.number);
         Ok(TillReply { notes, ..dialogue.added(till_state, last) })
     }
@@ -122,7 +123,11 @@ pub(crate) fn require_parkable(till_state: &TillState) -> Result<(), TillError> 
 
 pub(crate) async fn list_parked(till_state: &mut TillState) -> Result<TillReply, TillError> {
     till_state.signed_on()?;
-    let parked = all_parked(till_state).await?;
+    let mut parked = all_parked(till_state).await?;
+    for unnamed in parked.iter_mut().filter(|parked| parked.name.is_empty()) {
+        let customer = customers::of_receipt(till_state, unnamed.customer.as_deref()).await;
+        unnamed.name = customer.map(|customer| customer.name).unwrap_or_default();
+    }
     Ok(TillReply { parked: Some(parked), ..TillReply::default() })
 }
 
@@ -273,7 +278,7 @@ async fn recalled_line(
     keeps_prices: bool,
     notes: &mut Vec<String>,
 ) -> Result<NewLine, TillError> {
-    let item = till_state.goods().by_code(&line.code).await.map_err(read_error)?;
+    let item = till_state.goods().by_former_code(&line.code).await.map_err(read_error)?;
     if line.mark.is_some() && line.fiscal.kept_mark.is_none() {
         // An earlier release parked it.
         return Err(refused(SaleError::MarkNotKept));
@@ -358,6 +363,7 @@ pub(crate) fn parked_summary(name: &str, receipt: &Parked) -> ParkedReceipt {
         till: receipt.till,
         sequence: receipt.sequence,
         name: name.to_owned(),
+        customer: receipt.customer.clone(),
         at: receipt.at,
         total: receipt.total,
         lines: u32::try_from(lines).unwrap_or(u32::MAX),

@@ -1,5 +1,7 @@
 //! Operators: PINs and cards, locking, rights, and a supervisor's grant for one action.
 
+use std::collections::BTreeSet;
+
 use argon2::Argon2;
 use argon2::password_hash::PasswordVerifier;
 use argon2::password_hash::phc::PasswordHash;
@@ -98,12 +100,12 @@ impl TillState {
         let Some(operator) = known else {
             let by_card = self.catalogue.operator_by_card(&card_hash(&number.0)).await.map_err(read_error)?;
             return match by_card {
-                Some(operator) => self.require_own_store(&operator),
+                Some(operator) => self.require_own_store(&operator).await,
                 None => self.identify_unknown(number).await,
             };
         };
 
-        let person = self.require_own_store(&operator)?;
+        let person = self.require_own_store(&operator).await?;
         self.throttle_pin_attempts(&number).await?;
         if verify_pin(pin, operator.pin_hash).await {
             return Ok(person);
@@ -119,13 +121,14 @@ impl TillState {
         Err(refused(SaleError::WrongPin))
     }
 
-    fn require_own_store(&self, operator: &Operator) -> Result<SignedOn, TillError> {
+    async fn require_own_store(&self, operator: &Operator) -> Result<SignedOn, TillError> {
         if !operator.works_in(&self.settings.store) {
             return Err(refused(SaleError::UnknownOperator(operator.number.clone())));
         }
+        let staff = self.catalogue.staff_of(&self.settings.store, usize::MAX).await.map_err(read_error)?;
         Ok(SignedOn {
             number: operator.number.clone(),
-            name: operator.name.clone(),
+            name: operator.name_among(&staff.unwrap_or_default()),
             tax_number: operator.tax_number.clone(),
         })
     }
@@ -166,7 +169,7 @@ impl TillState {
     /// Looks up an operator without checking the PIN, for replays.
     pub(crate) async fn name_of(&self, number: OperatorNumber) -> Result<SignedOn, TillError> {
         match self.catalogue.operator(&number).await.map_err(read_error)? {
-            Some(operator) => self.require_own_store(&operator),
+            Some(operator) => self.require_own_store(&operator).await,
             None => self.admit_unknown(number).map_err(refused),
         }
     }
@@ -186,6 +189,13 @@ impl TillState {
             None if self.settings.unknown_operators == UnknownOperators::Allow => Ok(Permissions::all()),
             _ => Ok(Permissions { rights: Default::default(), ..Permissions::cashier() }),
         }
+    }
+
+    /// It is only for screens, so it is empty if the rights cannot be read.
+    pub(crate) async fn lacking_rights(&self) -> BTreeSet<TillRight> {
+        let Ok(operator) = self.signed_on() else { return BTreeSet::new() };
+        let Ok(permissions) = self.permissions(&operator.number).await else { return BTreeSet::new() };
+        TillRight::ALL.into_iter().filter(|right| !permissions.rights.contains(right)).collect()
     }
 
     /// Checks that the operator has the right or a supervisor's grant; otherwise asks for a supervisor. The returned

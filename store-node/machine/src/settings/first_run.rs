@@ -45,7 +45,9 @@ pub fn write(listen: Option<SocketAddr>) -> anyhow::Result<()> {
 /// A joined machine's touch screens are as far above its `--listen` as in a first run, so two machines can share a host.
 pub fn touch_address(listen: Option<SocketAddr>) -> SocketAddr {
     let Some(listen) = listen else { return SocketAddr::new(PAGES_ADDRESS.ip(), TOUCH_PORT) };
-    SocketAddr::new(listen.ip(), listen.port().checked_add(TOUCH_PORT_OFFSET - TILLS_PORT_OFFSET).unwrap_or(TOUCH_PORT))
+    // Port 0 stands for any free one.
+    let above = listen.port().checked_add(TOUCH_PORT_OFFSET - TILLS_PORT_OFFSET).filter(|_| listen.port() != 0);
+    SocketAddr::new(listen.ip(), above.unwrap_or(TOUCH_PORT))
 }
 
 /// Returns the section `[touch]` of a new machine, with the first free port from `first` on.

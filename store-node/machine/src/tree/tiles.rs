@@ -6,7 +6,7 @@ use cashier::touch::tiles::{StaffTile, TileBoard, TileRequest, TileSource, TileT
 use domain::ids::{ItemCode, StoreId};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use messages::v1::catalogue::Item;
+use messages::v1::catalogue::{Item, Operator};
 use messages::v1::settings::{QuickKey, QuickKeys};
 use runtime::clock::Clock;
 use sea_orm::DbErr;
@@ -86,8 +86,8 @@ impl CatalogueTiles {
         let shown = group.as_ref().and_then(|name| index.groups.get(name));
 
         let mut items = match shown {
-            Some(shown) => self.items(&offered(shown, &request)).await?,
-            None => labelled(self.items(&favourites).await?, &quick_keys.keys),
+            Some(shown) => self.items(&offered(shown, &request), &request.price_list).await?,
+            None => labelled(self.items(&favourites, &request.price_list).await?, &quick_keys.keys),
         };
         // Only a cashier can sell these.
         items
@@ -98,7 +98,7 @@ impl CatalogueTiles {
         if showcase.is_empty() {
             showcase.extend(of_groups.take(SHOWCASE_MAX).cloned());
         }
-        let mut showcase = self.items(&showcase).await?;
+        let mut showcase = self.items(&showcase, "").await?;
         // Many countries forbid advertising these.
         showcase.retain(|item| item.min_age.is_none() && item.open_price.is_none());
 
@@ -115,7 +115,7 @@ impl CatalogueTiles {
             has_buy_back: index.has_buy_back,
             has_cyrillic: index.has_cyrillic,
             is_staff_cut: staff.is_none(),
-            staff: staff.into_iter().flatten().map(|it| StaffTile { number: it.number, name: it.name }).collect(),
+            staff: staff_tiles(&staff.unwrap_or_default()),
         })
     }
 
@@ -136,14 +136,19 @@ impl CatalogueTiles {
     }
 
     /// Returns the items at their prices of now, without those that have been removed.
-    async fn items(&self, codes: &[ItemCode]) -> Result<Vec<Item>, DbErr> {
+    async fn items(&self, codes: &[ItemCode], price_list: &str) -> Result<Vec<Item>, DbErr> {
         let priced = self.catalogue.priced_at(&self.store, self.clock.now(), self.catalogue.price_version());
         let mut items = Vec::with_capacity(codes.len());
         for code in codes {
-            items.extend(priced.tile_item(code).await?);
+            let Some(item) = priced.tile_item(code).await? else { continue };
+            items.push(Item { price: priced.price_on_list(&item, price_list).await?, ..item });
         }
         Ok(items)
     }
+}
+
+fn staff_tiles(staff: &[Operator]) -> Vec<StaffTile> {
+    staff.iter().map(|person| StaffTile { number: person.number.clone(), name: person.name_among(staff) }).collect()
 }
 
 fn labelled(mut items: Vec<Item>, keys: &[QuickKey]) -> Vec<Item> {

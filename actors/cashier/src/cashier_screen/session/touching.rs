@@ -198,7 +198,11 @@ impl ScreenSession {
             product = pages.draw(view, now, &touch.board.pictures);
         }
         let scene = self.screen.scene(view);
+        let customer = view.account.as_ref().and_then(|account| account.record.as_ref());
+        let price_list =
+            customer.map(|it| &it.contact.price_list).filter(|id| view.place.price_lists.contains_key(*id));
         let request = TileRequest {
+            price_list: price_list.cloned().unwrap_or_default(),
             group: self.screen.touch.group.clone(),
             is_for_customer: self.screen.serves_customer(),
             wants_staff: self.screen.stage(view) == ScreenStage::SignOn,

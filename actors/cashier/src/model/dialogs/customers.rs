@@ -19,6 +19,10 @@ pub(crate) fn contact_line(customer: &CustomerRecord, view: &TillView) -> String
     Vec::from_iter([company, customer.phones().next().map(written), email].into_iter().flatten()).join(" · ")
 }
 
+pub(crate) fn price_list_name(customer: &CustomerRecord, view: &TillView) -> Option<String> {
+    view.place.price_lists.get(&customer.contact.price_list).cloned()
+}
+
 /// Says what to do while the list is empty.
 pub(crate) fn advice(dialog: &CustomersDialog) -> Option<&'static str> {
     dialog.found.is_empty().then_some(if dialog.entry.is_empty() { "customers-hint" } else { "customers-none" })
@@ -31,7 +35,11 @@ pub(super) fn search(dialog: &CustomersDialog, view: &TillView, texts: &ScreenTe
     let choice =
         |place, left, right| DialogRow::Choice { key: "·".to_owned(), left, right, chosen: place == dialog.at };
     let found = dialog.found.iter().enumerate();
-    rows.extend(found.map(|(place, customer)| choice(place, customer.name.clone(), contact_line(customer, view))));
+    let title = |customer: &CustomerRecord| match price_list_name(customer, view) {
+        Some(list) => format!("{} ({list})", customer.name),
+        None => customer.name.clone(),
+    };
+    rows.extend(found.map(|(place, customer)| choice(place, title(customer), contact_line(customer, view))));
     let as_card = |number: &str| choice(dialog.found.len(), texts.tr("customers-as-card"), number.to_owned());
     rows.extend(dialog.unknown_number().map(as_card));
     match dialog.purpose {

@@ -109,7 +109,9 @@ impl Screen {
             TillCommand::Cancel => self.overlay.finish_with_receipt("done-cancelled", &reply),
             TillCommand::Park { .. } => self.overlay.finish_with_receipt("done-parked", &reply),
             TillCommand::Reprint { .. } => self.overlay.finish_with_receipt("done-reprinted", &reply),
-            TillCommand::MailReceipt { .. } => self.overlay.finish_with_receipt("done-mailed", &reply),
+            TillCommand::MailReceipt { .. } | TillCommand::MailCopy { .. } => {
+                self.overlay.finish_with_receipt("done-mailed", &reply)
+            }
             TillCommand::SelfService(_) => self.show_served(reply),
             TillCommand::Recall { .. } => self.show_recalled(reply),
             TillCommand::ListParked => self.overlay.show_parked(reply),
@@ -188,13 +190,14 @@ impl Screen {
         let asks_address =
             self.touch.closed_delivery == ReceiptDelivery::Mail && !has_change && reply.returned.is_none();
         self.closed = reply.receipt;
-        self.overlay.page =
-            if asks_address { ScreenPage::Form(FormDialog::new(FormKind::Mail)) } else { ScreenPage::Base };
+        self.closed_email = reply.customers.into_iter().flatten().map(|customer| customer.contact.email).collect();
+        self.overlay.page = if asks_address { ScreenPage::Form(self.mail_form()) } else { ScreenPage::Base };
     }
 
     fn show_recalled(&mut self, reply: TillReply) {
         // The terminal may have taken the payment whose answer was lost.
         self.closed = reply.receipt;
+        self.closed_email.clear();
         self.overlay.page = ScreenPage::Base;
         if !reply.notes.is_empty() {
             self.overlay.report(InfoDialog::Notes(reply.notes));

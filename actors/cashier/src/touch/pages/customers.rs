@@ -9,7 +9,7 @@ use super::button::{key_tap, tap_json};
 use super::keyboard::TouchKeyboard;
 use super::sheet::{SheetRow, TouchSheet};
 use super::{PageSource, TouchButton, html, icon, initials, tint_of};
-use crate::model::dialogs::customers::{advice, contact_line};
+use crate::model::dialogs::customers::{advice, contact_line, price_list_name};
 use crate::screen::{CustomerUse, CustomersDialog, DialogFieldKind, NEW_CUSTOMER_KEY};
 
 struct CustomerRow {
@@ -18,6 +18,7 @@ struct CustomerRow {
     tint: &'static str,
     name: String,
     contact: String,
+    price_list: Option<String>,
 }
 
 #[derive(Template)]
@@ -39,6 +40,7 @@ pub(super) fn search(source: &PageSource<'_>, shown: &Dialog, dialog: &Customers
         tint: tint_of(Some(&customer.id)),
         name: customer.name.clone(),
         contact: contact_line(customer, source.view),
+        price_list: price_list_name(customer, source.view),
     };
     let new_customer = source.button("form-new-customer", &key_tap(&format!("F{NEW_CUSTOMER_KEY}"))).icon("plus");
     let as_card = source.button("customers-as-card", &ScreenTap::Row(dialog.found.len())).icon("card").class("btn");

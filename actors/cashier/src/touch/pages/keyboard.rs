@@ -8,6 +8,7 @@ use super::{PageSource, TouchButton};
 use crate::screen::DialogFieldKind;
 
 const LATIN: [&str; 4] = ["1234567890", "qwertyuiop", "asdfghjkl'", "zxcvbnm-_&@."];
+const ACCENTS: [&str; 3] = ["áàâäãåæçčć", "éèêëíîïłñø", "óôöőúùüšžź"];
 const RUSSIAN: [&str; 3] = ["йцукенгшщзхъ", "фывапролджэё", "ячсмитьбю-."];
 const UKRAINIAN: [&str; 3] = ["йцукенгшщзхї", "фівапролджєґ", "ячсмитьбю-’"];
 
@@ -57,9 +58,14 @@ impl TouchKeyboard {
         };
         let mut keyboard = TouchKeyboard::for_text(source, source.screen.touch.keyboard.unwrap_or(usual));
         // An item's code may follow a quantity, and only a receipt's number has a slash.
-        if keyboard.is_keypad && label == "field-code" {
+        let in_place_of_slash = match label {
+            "field-code" => TouchButton::new("×".to_owned(), &ScreenTap::Type("*".to_owned())).class(""),
+            "field-phone" => key("+"),
+            _ => return keyboard,
+        };
+        if keyboard.is_keypad {
             keyboard.rows[0].pop();
-            keyboard.rows[0].push(TouchButton::new("×".to_owned(), &ScreenTap::Type("*".to_owned())).class(""));
+            keyboard.rows[0].push(in_place_of_slash);
         }
         keyboard
     }
@@ -76,6 +82,9 @@ impl TouchKeyboard {
             KeyboardLayer::Latin { is_capital } => {
                 let cyrillic = switch("абв", KeyboardLayer::Cyrillic { is_capital: false });
                 (&LATIN, is_capital, KeyboardLayer::Latin { is_capital: !is_capital }, cyrillic)
+            }
+            KeyboardLayer::Accents { is_capital } => {
+                (&ACCENTS, is_capital, KeyboardLayer::Accents { is_capital: !is_capital }, switch("abc", latin))
             }
             KeyboardLayer::Cyrillic { is_capital } => {
                 let letters = if language == Language::Uk { &UKRAINIAN } else { &RUSSIAN };
@@ -96,7 +105,7 @@ impl TouchKeyboard {
             erase(source),
         ];
         if language == Language::En && matches!(layer, KeyboardLayer::Latin { .. }) && !source.board.has_cyrillic {
-            last.remove(2);
+            last[2] = switch("éñ", KeyboardLayer::Accents { is_capital });
         }
         rows.push(last);
         TouchKeyboard { label: source.texts.tr("tap-keyboard"), is_keypad: false, rows }

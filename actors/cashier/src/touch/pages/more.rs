@@ -1,6 +1,7 @@
 //! The page of all that a cashier does besides selling, in four groups that keep their places.
 
 use askama::Template;
+use domain::rights::TillRight;
 use messages::v1::view::TillMode;
 use tui::tap::ScreenTap;
 
@@ -77,6 +78,8 @@ struct TaskButton {
     icon: &'static str,
     name: String,
     note: String,
+    /// It says that a supervisor is needed.
+    tag: Option<String>,
 }
 
 struct TaskPanel {
@@ -109,13 +112,28 @@ fn tap_for(source: &PageSource<'_>, action: CashierAction) -> Option<ScreenTap> 
     row.map(ScreenTap::Row).or_else(|| may_sell.then(|| action_tap(action, ""))).filter(|_| is_used)
 }
 
+fn right_for(action: CashierAction) -> Option<TillRight> {
+    Some(match action {
+        CashierAction::Copy | CashierAction::Reprint => TillRight::Reprint,
+        CashierAction::CashIn | CashierAction::CashOut => TillRight::MoveCash,
+        CashierAction::Drawer => TillRight::OpenDrawer,
+        CashierAction::CancelReceipt => TillRight::CancelReceipt,
+        CashierAction::ReportX => TillRight::SeeExpectedCash,
+        CashierAction::Train => TillRight::Train,
+        CashierAction::CloseShift => TillRight::CloseShift,
+        _ => return None,
+    })
+}
+
 pub(super) fn work(source: &PageSource<'_>) -> String {
     let texts = &source.texts;
     let button = |task: &Task| {
         let name =
             if task.action == CashierAction::Train && source.view.training { "menu-train-end" } else { task.name };
         let tap = tap_json(&tap_for(source, task.action)?);
-        Some(TaskButton { tap, icon: task.icon, name: texts.tr(name), note: texts.tr(task.note) })
+        let needs_supervisor = right_for(task.action).is_some_and(|right| source.view.lacking_rights.contains(&right));
+        let tag = needs_supervisor.then(|| texts.tr("more-supervisor"));
+        Some(TaskButton { tap, icon: task.icon, name: texts.tr(name), note: texts.tr(task.note), tag })
     };
     let panels = GROUPS.iter().map(|group| TaskPanel {
         title: texts.tr(group.title),

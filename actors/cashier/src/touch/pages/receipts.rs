@@ -112,7 +112,8 @@ pub(super) fn side(source: &PageSource<'_>, dialog: &ReceiptsDialog, message: Op
         button(ReceiptAction::GiftReceipt, "receipts-gift").icon("gift"),
     ];
     let correct = button(ReceiptAction::CorrectTender, "receipts-correct").icon("card");
-    let buttons = papers.into_iter().filter(|_| view.has_printer()).chain([correct]);
+    let mail = button(ReceiptAction::Mail, "tap-mail").icon("mail");
+    let buttons = papers.into_iter().filter(|_| view.has_printer()).chain([mail, correct]);
 
     let mut totals = Vec::new();
     if let Some(receipt) = chosen {

@@ -15,6 +15,7 @@ use super::keyboard::TouchKeyboard;
 use super::lines::{ShownLine, TotalRow, item_count, shown_lines, totals};
 use super::{PageSource, TouchButton, TouchMessage, capitalised, html, icon};
 use crate::actions::CashierAction;
+use crate::model::dialogs::customers::price_list_name;
 use crate::model::figures::{account_summary, exchange_refund, money_balances, piece_count};
 use crate::screen::ScreenStage;
 use crate::texts::ScreenTexts;
@@ -206,6 +207,9 @@ impl CustomerHead {
                 head.initials = super::initials(&customer.name);
                 head.name.clone_from(&customer.name);
             }
+        }
+        if let Some(list) = account.and_then(|account| price_list_name(account.record.as_ref()?, view)) {
+            head.note = if head.note.is_empty() { list } else { format!("{list} · {}", head.note) };
         }
         head
     }

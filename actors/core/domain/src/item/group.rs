@@ -8,6 +8,8 @@ use crate::require;
 use crate::text::is_same_name;
 use crate::validation::{ValidationError, check_text};
 
+pub const FORMER_NAMES_MAX: usize = 32;
+
 /// If `name` is `group` or lies below it, returns what follows the group's name: "/Cheese" of "Dairy/Cheese". Case
 /// does not matter.
 pub fn path_below<'a>(name: &'a str, group: &str) -> Option<&'a str> {
@@ -66,6 +68,32 @@ impl GroupRename {
     }
 }
 
+/// It has all renamings in their order. Stored receipts keep the names of their day.
+#[derive(Clone, Debug, Default)]
+pub struct GroupHistory(pub Vec<GroupRename>);
+
+impl GroupHistory {
+    /// Returns what a group that once had this name is called today.
+    pub fn current(&self, name: &str) -> String {
+        let mut name = name.to_owned();
+        self.0.iter().for_each(|rename| rename.follow(&mut name));
+        name
+    }
+
+    /// Returns `name` and the names that its goods had before, at most [`FORMER_NAMES_MAX`].
+    pub fn names_of(&self, name: &str) -> Vec<String> {
+        let mut names = vec![name.to_owned()];
+        for rename in self.0.iter().rev() {
+            let before =
+                names.iter().filter_map(|name| Some(format!("{}{}", rename.from, path_below(name, &rename.to)?)));
+            let new = Vec::from_iter(before.filter(|former| !names.contains(former)));
+            names.extend(new);
+            names.truncate(FORMER_NAMES_MAX);
+        }
+        names
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -81,6 +109,14 @@ mod tests {
         assert_eq!(renamed, ["Milk", "Milk/Cheese", "Milk > Eggs", "", ""]);
         assert!(rename("Dairy", "dairy/Old").check().is_err());
         assert!(rename("dairy", "Dairy").check().is_ok());
+    }
+
+    #[test]
+    fn a_group_is_followed_through_all_its_names() {
+        let history =
+            GroupHistory(vec![rename("Snaks", "Snacks"), rename("Drinks", "Pop"), rename("Snacks", "Food/Snacks")]);
+        assert_eq!(history.current("Snaks/Nuts"), "Food/Snacks/Nuts");
+        assert_eq!(history.names_of("Food/Snacks/Nuts"), ["Food/Snacks/Nuts", "Snacks/Nuts", "Snaks/Nuts"]);
     }
 
     #[test]

@@ -9,7 +9,7 @@ use super::group::GroupRename;
 use super::{BARCODES_MAX, Item, check_barcode};
 use crate::ids::ItemCode;
 use crate::require;
-use crate::validation::ValidationError;
+use crate::validation::{ValidationError, check_count};
 
 /// The catalogue announces these changes, and every feature that names goods follows them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -17,6 +17,15 @@ use crate::validation::ValidationError;
 pub enum GoodsChange {
     Item(ItemMerge),
     Group(GroupRename),
+    Product(ProductRecode),
+}
+
+/// Gives a product with variants another code. The variants keep their own.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct ProductRecode {
+    /// It is the code that the product has now.
+    pub product: String,
+    pub code: String,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -46,10 +55,11 @@ impl ItemMerge {
 
         let old_code = Some(&old.code.0).filter(|code| check_barcode("", code).is_ok());
         for barcode in old.barcodes.iter().chain(old_code) {
-            if kept.barcodes.len() < BARCODES_MAX && !kept.all_barcodes().any(|own| own == barcode) {
+            if !kept.all_barcodes().any(|own| own == barcode) {
                 kept.barcodes.push(barcode.clone());
             }
         }
+        check_count("into", kept.barcodes.len(), BARCODES_MAX)?;
         for pack in &old.pack_barcodes {
             if !kept.all_barcodes().any(|own| *own == pack.barcode) {
                 kept.pack_barcodes.push(pack.clone());
@@ -137,6 +147,8 @@ mod tests {
         assert_eq!(kept, Item { plu: Some(7), ..item("B", &["2", "3", "1", "A"]) });
         let weighed = Item { unit: Unit::Kilogram, ..item("B", &[]) };
         assert_eq!(merge.successor(&old, Some(weighed)).unwrap_err().key, "bad-merge-unit");
+        let full = Item { barcodes: (0..BARCODES_MAX).map(|number| format!("B{number}")).collect(), ..item("B", &[]) };
+        assert!(merge.successor(&old, Some(full)).is_err());
     }
 
     #[test]

@@ -6,6 +6,7 @@ use domain::barcode::in_store::{BadRule, InStoreRule};
 use domain::ids::{OperatorNumber, StoreId};
 pub use domain::item::{Item, PastPrice};
 pub use domain::quantity::Unit;
+use domain::text::is_same_name;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -134,5 +135,11 @@ pub struct FormerOperator {
 impl Operator {
     pub fn works_in(&self, store: &StoreId) -> bool {
         self.stores.is_empty() || self.stores.contains(store)
+    }
+
+    /// Returns "Anna (7)" if another of a store's `staff` is called Anna too. Restaurants tell waiters apart by this.
+    pub fn name_among(&self, staff: &[Operator]) -> String {
+        let is_namesake = |other: &Operator| other.number != self.number && is_same_name(&other.name, &self.name);
+        if staff.iter().any(is_namesake) { format!("{} ({})", self.name, self.number) } else { self.name.clone() }
     }
 }

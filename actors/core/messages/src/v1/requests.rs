@@ -33,6 +33,9 @@ pub struct ParkedReceipt {
     pub at: DateTime<FixedOffset>,
     pub total: Money,
     pub lines: u32,
+    /// It is the customer's id or card.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub customer: Option<String>,
 }
 
 /// List the store's parked receipts, and which of the sender's own have been recalled. Repeat: yes.

@@ -316,6 +316,11 @@ pub enum TillCommand {
         sequence: Option<u64>,
         to: String,
     },
+    /// Have the head office mail a receipt that any till has closed.
+    MailCopy {
+        of: ReceiptId,
+        to: String,
+    },
     /// Say whether the open receipt is printed. A fiscal device with paper of its own always prints.
     Paper {
         is_wanted: bool,

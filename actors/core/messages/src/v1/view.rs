@@ -1,5 +1,7 @@
 //! What a till shows: plain data from which every screen of it is drawn.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime};
 use domain::country::{Country, PhoneFormat};
 use domain::customer::CustomerRecord;
@@ -8,7 +10,7 @@ use domain::money::Money;
 use domain::reason::{Reason, ReasonKind};
 use domain::receipt::ReceiptKind;
 use domain::receipt::fiscal::{Buyer, CorrectionBasis};
-use domain::rights::RightRequest;
+use domain::rights::{RightRequest, TillRight};
 use domain::tax::TaxSummary;
 use domain::tender::NamedWay;
 use domain::tender::TenderKind;
@@ -27,6 +29,9 @@ pub struct TillView {
     pub till: TillId,
     /// Name of the operator who is signed on.
     pub operator: Option<String>,
+    /// That operator needs a supervisor for these.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub lacking_rights: BTreeSet<TillRight>,
     pub shift: Option<u32>,
     /// The fiscal device allows only closing, because the shift is over 24 hours old.
     pub shift_expired: bool,
@@ -232,6 +237,9 @@ pub struct PlaceShown {
     pub currency: Option<String>,
     /// The language of the store's customers.
     pub language: Option<String>,
+    /// It has the names of the price lists in use, by their ids.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub price_lists: BTreeMap<String, String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

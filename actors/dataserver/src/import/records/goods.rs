@@ -4,7 +4,7 @@ mod compare;
 mod merge;
 mod sources;
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use chrono::NaiveDateTime;
 use db::database::Database;
@@ -73,6 +73,8 @@ struct GoodsImport<'a> {
     label_prefixes: LabelPrefixes,
     groups: HashMap<String, String>,
     removals: Removals,
+    /// It is read when the file first removes an item by its code.
+    charged_deposits: Option<HashSet<String>>,
     /// This is the position of the current record, as in [`StagedItem`].
     position: u64,
     /// This is the position of the last record that left an item on sale.
@@ -140,6 +142,7 @@ impl<'a> GoodsImport<'a> {
             label_prefixes: LabelPrefixes::default(),
             groups: HashMap::new(),
             removals: Removals::default(),
+            charged_deposits: None,
             position: 0,
             last_sellable_at: 0,
             last_barcode_at: 0,

@@ -3,6 +3,7 @@
 use actix_web::web::{Path, Query};
 use domain::ids::ItemCode;
 use domain::item::Item;
+use domain::item::merge::ProductRecode;
 use domain::item::variant::{VARIANTS_MAX, sort_variants};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -12,7 +13,7 @@ use web::http_error::HttpError;
 use web::page::Page;
 use web::rights::{ChangeCatalogue, ViewCatalogue};
 use web::routes::GuardedRoute;
-use web::routes::api::{JsonResponse, JsonResult, delete, get, put};
+use web::routes::api::{JsonResponse, JsonResult, delete, get, post, put};
 
 use super::{NoQuery, published, read_item};
 use crate::browse;
@@ -25,7 +26,7 @@ const PAGE_PRODUCTS_MAX: usize = 100;
 
 type ChangePage = Page<ChangeCatalogue, CatalogueState>;
 
-pub(super) fn routes() -> [GuardedRoute; 4] {
+pub(super) fn routes() -> [GuardedRoute; 5] {
     const PRODUCT: &str = "/api/v1/products/{code:.+}";
     [
         get("/api/v1/products", Some(ViewCatalogue), list, "Products with their variants, a page at a time.")
@@ -39,6 +40,7 @@ pub(super) fn routes() -> [GuardedRoute; 4] {
         )
         .documented(|operation| operation.body::<ProductRequest<Item>>()),
         delete(PRODUCT, Some(ChangeCatalogue), remove, "Archive all variants of a product."),
+        post("/api/v1/product-recodes", Some(ChangeCatalogue), recode, "Give a product another code."),
     ]
 }
 
@@ -151,4 +153,9 @@ async fn remove(page: ChangePage, code: Path<String>, _: NoQuery) -> JsonResult<
     let codes = Vec::from_iter(variants.into_iter().map(|item| item.code));
     require_removable(&page, &codes).await?;
     published(&page, RowEdit::RemoveItems(codes)).await
+}
+
+async fn recode(page: ChangePage, _: NoQuery, Json(recode): Json<ProductRecode>) -> JsonResult<PublishSummary> {
+    products::variants(&page, &recode.product).await?;
+    published(&page, RowEdit::RecodeProduct(recode)).await
 }

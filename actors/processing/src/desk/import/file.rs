@@ -166,6 +166,12 @@ impl CustomerEntry {
         self.contact.as_ref().map_or("", |contact| &contact.email)
     }
 
+    /// Returns the name of a person who has no card, phone or mail address.
+    pub(super) fn only_name(&self) -> Option<&str> {
+        let is_bare = self.numbers.is_empty() && self.email().is_empty();
+        self.name.as_deref().filter(|name| is_bare && self.contact.is_some() && !self.is_gift_card && !name.is_empty())
+    }
+
     fn add_text(&mut self, field: ContactField, text: &str) {
         let Some(known) = self.contact.as_mut().map(|contact| contact.text_mut(field)) else { return };
         let joint = if known.is_empty() { "" } else { ", " };
@@ -182,7 +188,11 @@ impl CustomerEntry {
     }
 
     fn checked(self) -> Result<CustomerEntry, ValidationError> {
-        require!(!self.numbers.is_empty() || !self.email().is_empty(), "", "import-no-number");
+        require!(
+            !self.numbers.is_empty() || !self.email().is_empty() || self.only_name().is_some(),
+            "",
+            "import-no-number"
+        );
         self.contact.as_ref().map_or(Ok(()), Contact::check)?;
         let fits = self.balances.iter().all(|(wallet, _)| (*wallet == Wallet::Gift) == self.is_gift_card);
         let is_personal = self.numbers.len() > 1 || self.credit_limit.is_some_and(|limit| limit > 0);
@@ -299,6 +309,8 @@ struct CustomerEntries {
     by_key: HashMap<String, Vec<usize>>,
     /// It has the first row with each mail address, in lower case.
     row_by_email: HashMap<String, u64>,
+    /// It has the rows that have only a name.
+    row_by_name: HashMap<String, u64>,
 }
 
 /// The same for all spellings of a number.
@@ -323,6 +335,10 @@ impl CustomerEntries {
             // A household may share an address, if its members have numbers that tell them apart.
             let is_told_apart = first == entry.row || !entry.numbers.is_empty();
             require!(is_told_apart, "", "import-number-twice", given = entry.email(), row = first);
+        }
+        if let Some(name) = entry.only_name() {
+            let first = *self.row_by_name.entry(domain::search::fold(name)).or_insert(entry.row);
+            require!(first == entry.row, "", "import-number-twice", given = name, row = first);
         }
         for number in &entry.numbers {
             self.by_key.entry(index_key(number)).or_default().push(self.all.len());

@@ -106,8 +106,8 @@ impl Root {
         }
     }
 
-    /// Opens a customer whom a till or a feature has added, and merges them into the owner of their phone. A repeat
-    /// changes nothing.
+    /// Opens a customer whom a till or a feature has added, and merges them into the owner of their phone or
+    /// mail address. A repeat changes nothing.
     pub(crate) fn take_in(&mut self, new: CustomerRecord, now: InputTime) -> Result<(), PeopleError> {
         let CustomerRecord { id, name, mut contact, .. } = new;
         // Points that a cut-off till has given may have opened the id as a bare card.
@@ -116,7 +116,7 @@ impl Root {
             return Ok(());
         }
         let bare = bare.map(|known| known.owner);
-        let twin = contact.phones.iter().find_map(|number| self.owner_of_number(number)).map(|twin| twin.owner);
+        let twin = self.with_contact(&contact).map(|twin| twin.owner);
         contact.phones.retain(|number| self.owner_of_number(number).is_none());
 
         self.mark_time(now);

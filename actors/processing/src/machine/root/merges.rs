@@ -90,6 +90,13 @@ impl Root {
         Ok(self.absorb(from, into, now))
     }
 
+    /// Asks the stores for what they hold of a merged customer, so that the one who stays soon has all of it.
+    pub(crate) fn recall_rights(&mut self, merged: u64) {
+        for wallet in self.wallets_of(merged) {
+            self.ask_back(wallet, 0);
+        }
+    }
+
     /// Refuses, and recalls their rights, while stores hold funds that the undoing of a merge would leave behind.
     pub fn recall_merged(&mut self, number: u64) -> Result<(), PeopleError> {
         let merge = self.merges.get(&number).filter(|merge| !merge.undone).ok_or(PeopleError::NoMerge)?;

@@ -70,6 +70,16 @@ impl Root {
         self.people.with_email(email)
     }
 
+    pub(crate) fn with_name(&self, name: &str) -> impl Iterator<Item = &Customer> + use<'_> {
+        self.people.with_name(name)
+    }
+
+    /// Returns the customer who has one of the phones, or else the mail address.
+    pub(crate) fn with_contact(&self, contact: &domain::customer::Contact) -> Option<&Customer> {
+        let by_phone = contact.phones.iter().find_map(|number| self.owner_of_number(number));
+        by_phone.or_else(|| self.with_email(&contact.email).next())
+    }
+
     pub fn owner_of(&self, number: &str) -> Result<u64, PeopleError> {
         let known = self.owner_of_number(number).ok_or_else(|| PeopleError::UnknownNumber(number.to_owned()))?;
         Ok(known.owner)

@@ -218,13 +218,21 @@ impl Root {
         self.scan(from, scan_max, max, |customer| !customer.cards.is_empty() && !customer.is_gift_card())
     }
 
+    /// Scans up to `scan_max` customers from `from` for gift cards with money on them. Also returns where to continue.
+    pub fn loaded_gift_cards(&self, from: u64, scan_max: usize) -> (Vec<Customer>, Option<u64>) {
+        let has_money =
+            |card: &Customer| card.wallets.iter().any(|it| self.total(card.account(it.wallet, it.asset)) > 0);
+        self.scan(from, scan_max, usize::MAX, |card| card.is_gift_card() && has_money(card))
+    }
+
     pub fn customer_count(&self) -> usize {
         self.people.by_owner.len()
     }
 
-    /// Unlike [`Self::customer_count`] it leaves out gift cards, and customers whose import was undone.
+    /// Unlike [`Self::customer_count`] it leaves out gift cards, and customers who were merged, erased or withdrawn.
     pub fn person_count(&self) -> usize {
-        self.customers().filter(|customer| !customer.is_gift_card() && !customer.is_withdrawn()).count()
+        let is_gone = |customer: &Customer| customer.erased || customer.forward.is_some() || customer.is_withdrawn();
+        self.customers().filter(|customer| !customer.is_gift_card() && !is_gone(customer)).count()
     }
 
     pub fn alert_count(&self) -> usize {

@@ -23,9 +23,9 @@ use uuid::Uuid;
 
 use super::records::fetch_bodies;
 use super::storefront::Storefront;
-use super::{AREA, OnlineError, OnlineOffice, OnlineRedo, require_line};
+use super::{AREA, OnlineError, OnlineOffice, OnlineRedo, guests, require_line};
 
-const LOG_AREA: &str = "reservations";
+pub(super) const LOG_AREA: &str = "reservations";
 const MINUTES_MAX: u32 = 12 * 60;
 const DAYS_AHEAD_MAX: i64 = 365;
 const TABLES_MAX: usize = 50;
@@ -154,6 +154,7 @@ impl TableReservationRequest {
             name: self.name.trim().to_owned(),
             phone: self.phone.trim().to_owned(),
             note: self.note.trim().to_owned(),
+            customer: String::new(),
             status: self.status.or(before.map(|before| before.status)).unwrap_or(ReservationStatus::Booked),
             made_by: made_by.to_owned(),
             revision: before.map_or(0, |before| before.revision),
@@ -168,11 +169,17 @@ impl ReservationRecord {
     }
 
     pub(super) async fn write(&self, db: &dyn Executor) -> Result<(), DbErr> {
-        let upsert = "INSERT INTO restaurant_reservation (id, store, start_ms, body) VALUES ($1, $2, $3, $4) \
-            ON CONFLICT (id) DO UPDATE SET start_ms = excluded.start_ms, body = excluded.body";
-        let TableReservation { id, store, start, .. } = &self.reservation;
-        let values =
-            [id.to_string().into(), store.as_str().into(), start.timestamp_millis().into(), to_body(self).into()];
+        let upsert = "INSERT INTO restaurant_reservation (id, store, start_ms, customer, body) \
+            VALUES ($1, $2, $3, $4, $5) ON CONFLICT (id) DO UPDATE SET start_ms = excluded.start_ms, \
+            customer = excluded.customer, body = excluded.body";
+        let TableReservation { id, store, start, customer, .. } = &self.reservation;
+        let values = [
+            id.to_string().into(),
+            store.as_str().into(),
+            start.timestamp_millis().into(),
+            Some(customer.clone()).filter(|id| !id.is_empty()).into(),
+            to_body(self).into(),
+        ];
         db::sql(upsert, values).execute(db).await.map(drop)
     }
 }
@@ -187,6 +194,7 @@ impl OnlineOffice {
         request: &TableReservationRequest,
     ) -> Result<TableReservation, OnlineError> {
         let fingerprint = version(request);
+        let known = self.customer_with(&request.phone).await;
         let transaction = self.lock(&front.store).await?;
         match ReservationRecord::read(&transaction, id).await? {
             Some(earlier) if earlier.fingerprint == fingerprint => return Ok(earlier.reservation),
@@ -195,6 +203,7 @@ impl OnlineOffice {
         }
         let mut reservation = request.reservation(front, id, who, None)?;
         find_tables(&transaction, front, &mut reservation).await?;
+        reservation.customer = guests::identify(&transaction, &reservation, known).await?;
         Ok(self.commit_reservation(transaction, who, None, ReservationRecord { reservation, fingerprint }).await?)
     }
 
@@ -208,6 +217,7 @@ impl OnlineOffice {
         if !request.store.is_empty() && request.store != front.store {
             return Err(validation_error!("store", "bad-reservation-store").into());
         }
+        let known = self.customer_with(&request.phone).await;
         let transaction = self.lock(&front.store).await?;
         let record = ReservationRecord::read(&transaction, id).await?.ok_or(OnlineError::NotFound)?;
         let before = &record.reservation;
@@ -215,6 +225,10 @@ impl OnlineOffice {
         if reservation.status.holds_tables() {
             find_tables(&transaction, front, &mut reservation).await?;
         }
+        reservation.customer = match reservation.phone == before.phone {
+            true => before.customer.clone(),
+            false => guests::identify(&transaction, &reservation, known).await?,
+        };
         if reservation != *before && request.revision.is_some_and(|seen| seen != before.revision) {
             return Err(OnlineError::Conflict(validation_error!("", "bad-reservation-changed")));
         }

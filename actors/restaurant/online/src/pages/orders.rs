@@ -1,7 +1,5 @@
 //! A restaurant's online orders for its staff: the list, one order, and the inbox's warning.
 
-use std::rc::Rc;
-
 use actix_web::web::Query;
 use restaurant::online::order::OnlineStatus;
 use restaurant::order::times;
@@ -10,7 +8,7 @@ use serde::Deserialize;
 use uuid::Uuid;
 use web::address::with_query;
 use web::components::{PageLink, StatusTone};
-use web::contributions::{Contribution, ContributionResult, InboxEntry, PageTopic};
+use web::contributions::{Contribution, ContributionResult, InboxEntry};
 use web::forms::lenient::{Lenient, parsed};
 use web::forms::{Form, button};
 use web::http_error::{HttpError, HttpResult};
@@ -169,8 +167,8 @@ pub(super) async fn cancel(
     Ok(redirect(&address(&record)))
 }
 
-pub(super) async fn contribute(page: OnlinePage, topic: Rc<PageTopic>) -> ContributionResult {
-    if !matches!(*topic, PageTopic::Inbox) || !page.may(ServeGuests) {
+pub(super) async fn inbox(page: OnlinePage) -> ContributionResult {
+    if !page.may(ServeGuests) {
         return Ok(Contribution::default());
     }
     let stores =

@@ -1,5 +1,7 @@
 //! The book of reservations: one day with the form for a new party, and the page that changes one.
 
+use std::rc::Rc;
+
 use actix_web::HttpResponse;
 use actix_web::web::Query;
 use chrono::{DurationRound, NaiveDate, NaiveDateTime, TimeDelta};
@@ -11,7 +13,8 @@ use sheets::cell::DateOrder;
 use uuid::Uuid;
 use web::address::with_query;
 use web::body::FormBody;
-use web::components::KeyFigure;
+use web::components::{KeyFigure, Panel, PanelRow, dotted};
+use web::contributions::{Contribution, ContributionResult, PANEL_ROWS_MAX, PageTopic};
 use web::forms::lenient::{self, Lenient, parsed};
 use web::forms::{self, Field, FieldKind, Form, FormData, button, choice};
 use web::http_error::{HttpError, HttpResult};
@@ -24,6 +27,7 @@ use web::texts::Localizer;
 use super::{
     OnlinePage, RESERVATION, RESERVATIONS, RESERVATIONS_ITEM, ShownRestaurant, own_storefront, without_restaurant,
 };
+use crate::office::guests::reservations_of;
 use crate::office::reservations::{ReservationRecord, TableReservationRequest};
 use crate::office::storefront::Storefront;
 use crate::office::{OnlineError, OnlineOffice};
@@ -49,6 +53,36 @@ fn day_address(store: &str, day: NaiveDate) -> String {
 
 fn party_address(party: &TableReservation) -> String {
     format!("{RESERVATION}?id={}", party.id)
+}
+
+fn party_name(page: &OnlinePage, party: &TableReservation) -> String {
+    if party.name.is_empty() { page.tr("reservation-erased") } else { party.name.clone() }
+}
+
+/// Shows a customer's reservations on their page, or puts them into the copy of their personal data.
+pub(super) async fn contribute(page: OnlinePage, topic: Rc<PageTopic>) -> ContributionResult {
+    let (PageTopic::Customer { numbers, .. } | PageTopic::PersonalData { numbers }) = &*topic else {
+        return Ok(Contribution::default());
+    };
+    let ids = numbers.iter().map(String::as_str).collect();
+    let mut parties = reservations_of(&page.database.reader, ids).await.map_err(HttpError::internal)?;
+    if matches!(*topic, PageTopic::PersonalData { .. }) {
+        let copy = (!parties.is_empty()).then(|| ("reservations", json!(parties)));
+        return Ok(Contribution { personal_data: copy.into_iter().collect(), ..Contribution::default() });
+    }
+
+    parties.retain(|party| page.may(ServeGuests) && page.principal.stores.has(&party.store));
+    let row = |party: &TableReservation| PanelRow {
+        icon: "dish",
+        title: page.l10n.moment(party.start.naive_local()),
+        href: party_address(party),
+        note: dotted(&[page.site.directory().store_name(&party.store), &status_name(&page.l10n, party.status)]),
+        value: page.l10n.tr_with("reservation-party", [("count", party.guests.into())]),
+        ..PanelRow::default()
+    };
+    let rows = Vec::from_iter(parties.iter().take(PANEL_ROWS_MAX).map(row));
+    let panel = Panel { is_aside: true, position: 3, title: page.tr("reservations-title"), rows, ..Panel::default() };
+    Ok(Contribution::of_panels(Vec::from_iter((!parties.is_empty()).then_some(panel))))
 }
 
 fn back_to_day(saved: &TableReservation) -> HttpResponse {
@@ -129,7 +163,9 @@ fn day_table(page: &OnlinePage, front: &Storefront, day: NaiveDate, parties: &[T
         }
     };
     TableOf::new(page.l10n.day(day), parties)
-        .text(page.tr("reservation-name"), |party| Cell::link(&party.name, party_address(party)).note(&party.note))
+        .text(page.tr("reservation-name"), |party| {
+            Cell::link(party_name(page, party), party_address(party)).note(&party.note)
+        })
         .text(page.tr("column-time"), hours)
         .number(page.tr("column-guests"), |party| party.guests.to_string())
         .text(page.tr("column-tables"), tables)
@@ -228,7 +264,7 @@ fn render_party(page: &OnlinePage, front: &Storefront, party: &TableReservation,
     section.facts.push((page.tr("online-source"), party.made_by.clone()));
     section.forms.push(party_form(page, front, party));
     page.render_sheet(
-        &party.name,
+        &party_name(page, party),
         RESERVATIONS,
         &PageLayout { flash, sections: vec![section], ..PageLayout::default() },
     )

@@ -143,3 +143,24 @@ fn a_table_is_held_for_real_minutes_when_summer_time_ends_or_begins() {
         cafe.close().await;
     });
 }
+
+#[test]
+fn reservations_with_one_phone_are_one_customers_and_lose_the_name_with_an_erasure() {
+    with_site(async |_, owner, site| {
+        let guest = |phone| json!({ "name": "Ada Quill", "phone": phone, "note": "Window" });
+        let first = site.post(RESERVATIONS, "1", &party("13:00", &guest("+44 7700 900771"))).await.unwrap();
+        let customer = format!("/api/accounts/customers/{}", first["customer"].as_str().unwrap());
+        until("the account", async || owner.try_page(&customer).await).await;
+        let second = site.post(RESERVATIONS, "2", &party("19:00", &guest("+447700900771"))).await.unwrap();
+        assert_eq!(second["customer"], first["customer"]);
+        let page = format!("/accounts/{}", owner.json(&customer).await["owner"]);
+        assert_has(&owner.page(&page).await, &[&id_of(&first).to_string(), &id_of(&second).to_string()]);
+
+        owner.submit(&page, &[("do", "erase")]).await;
+        for party in [first, second] {
+            let erased = site.sees(&format!("{RESERVATIONS}/{}", id_of(&party)), |it| it["name"] == "").await;
+            assert_eq!([&erased["phone"], &erased["note"], &erased["status"]], ["", "", "booked"]);
+        }
+        assert!(!owner.page("/changes?area=reservations").await.contains("Quill"));
+    });
+}

@@ -206,12 +206,14 @@ pub async fn totals(page: Page<OperateScales, ScalesState>, name: Path<String>) 
     let read_failure = |error: devices::label_scale::LabelScaleError| {
         HttpError::busy(l10n.tr_with("totals-unread", [("failure", error.to_string().into())]))
     };
-    let table = TableOf::new(l10n.tr("totals-caption"), totals.map_err(read_failure)?)
+    let is_counted = !matches!(totals, Err(devices::label_scale::LabelScaleError::NotSupported));
+    let totals = if is_counted { totals.map_err(read_failure)? } else { Vec::new() };
+    let table = TableOf::new(l10n.tr("totals-caption"), totals)
         .number(l10n.tr("column-plu"), |total| total.plu.to_string())
         .number(l10n.tr("column-quantity"), |total| l10n.number(&total.quantity.to_string()))
         .number(l10n.tr("column-sum"), |total| total.sum.map(|sum| l10n.money(sum)).unwrap_or_default())
         .number(l10n.tr("column-labels"), |total| l10n.count(total.labels))
-        .or(l10n.tr("totals-none"));
+        .or(l10n.tr(if is_counted { "totals-none" } else { "totals-not-counted" }));
     let back = vec![(l10n.tr("scale-facts"), scale_address(&name))];
     let layout = PageLayout { sections: vec![table_section(table, back)], ..PageLayout::default() };
     page.render_sheet(&title(l10n, "totals-title", &name), PATH, &layout)

@@ -74,14 +74,19 @@ impl TillAccounts {
             ],
         };
         till_state.commit(TillChanges::of(records)).await?;
+        self.recognise(till_state).await?;
+        Ok(till_state.due_reply())
+    }
+
+    /// Gives the open receipt its customer's prices at once, since the till may be cut off, and asks the store for more.
+    pub(crate) async fn recognise(&mut self, till_state: &mut TillState) -> Result<(), TillError> {
         self.read_record(till_state).await;
-        // A till that is cut off must give the customer's prices too.
         let known = self.known_by_record(till_state);
         if known != KnownCustomer::default() {
             till_state.record(&ReceiptInput::Known(Box::new(known))).await?;
         }
         self.identify_in_background(till_state);
-        Ok(till_state.due_reply())
+        Ok(())
     }
 
     /// Reads the customer of the open receipt from the catalogue, unless it has done so already.

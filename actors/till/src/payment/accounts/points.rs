@@ -237,7 +237,8 @@ struct Earning {
 
 /// Returns what the receipt earns as it stands.
 fn earnings(till_state: &TillState, receipt: &OpenReceipt) -> Vec<Earning> {
-    if receipt.opening().kind == ReceiptKind::Return || receipt.customer().is_none() {
+    let is_deposit = receipt.order().is_some() && receipt.moves_only_money();
+    if receipt.opening().kind == ReceiptKind::Return || receipt.customer().is_none() || is_deposit {
         return Vec::new();
     }
     let Ok(day) = till_state.business_day() else { return Vec::new() };

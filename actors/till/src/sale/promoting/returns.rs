@@ -1,7 +1,9 @@
 //! Finds the terms of a closed sale, by which its returns are priced, and withdraws the coupons that it printed.
 
+use std::collections::BTreeMap;
+
 use domain::money::Money;
-use domain::promotion::{Promotion, PromotionRules, PromotionSummary, PromotionVerdict, coupon};
+use domain::promotion::{Basket, Promotion, PromotionRules, PromotionSummary, PromotionVerdict, coupon};
 use domain::receipt::{NewLine, ReceiptKind, ReceiptOpening};
 use domain::returns::{SaleTerms, SoldBasket};
 use domain::tender::TenderKind;
@@ -12,7 +14,7 @@ use messages::v1::till::TillError;
 
 use crate::returns::refunds::{earlier_returns, withheld, withheld_tax};
 use crate::storage::wire::sold;
-use crate::till_state::{TillState, refused};
+use crate::till_state::{TillState, read_error, refused};
 
 /// Whether returns of this sale are repriced here. Tickets without a promotion have their own terms of refund.
 /// A check was priced as a whole, of which its receipt may be only a part.
@@ -36,10 +38,11 @@ pub(super) async fn sold_basket(
     let sale = &found.receipt;
     let earlier = earlier_returns(till_state, found).await?;
     let is_in_cash = sale.tenders.iter().all(|paid| paid.tender == TenderKind::Cash);
+    let rules = rules_of(sale, &till_state.catalogue.promotions());
     Ok(SoldBasket::new(SaleTerms {
         lines: sold(found),
-        basket: sale.basket(),
-        rules: rules_of(sale, &till_state.catalogue.promotions()),
+        basket: Box::pin(renamed_basket(till_state, sale, &rules)).await?,
+        rules,
         store: sale.store.clone(),
         discounts: sale.discounts.iter().filter_map(discount_of).collect(),
         exemption: sale.tax.as_ref().and_then(|summary| summary.exemption.clone()),
@@ -48,6 +51,18 @@ pub(super) async fn sold_basket(
         withheld: withheld(found, &earlier),
         withheld_tax: withheld_tax(found, &earlier).unwrap_or(Money::ZERO),
     }))
+}
+
+async fn renamed_basket(till_state: &TillState, sale: &Sale, rules: &PromotionRules) -> Result<Basket, TillError> {
+    let mut basket = sale.basket();
+    let Some(report) = sale.promotions.as_deref().filter(|_| !rules.promotions.is_empty()) else { return Ok(basket) };
+    let mut items = BTreeMap::new();
+    for article in &basket.articles {
+        let item = till_state.catalogue.by_former_code(&article.code).await.map_err(read_error)?;
+        items.extend(item.map(|item| (article.line, item)));
+    }
+    basket.follow_renames(&rules.promotions, &report.considered, &items);
+    Ok(basket)
 }
 
 /// The sale names every promotion that was in force for any of its goods. They may have been ended since, and others

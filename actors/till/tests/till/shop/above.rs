@@ -139,6 +139,7 @@ fn listed(receipt: &Receipt) -> ParkedReceipt {
         till: receipt.till,
         sequence: receipt.sequence,
         name: String::new(),
+        customer: receipt.customer.clone(),
         at: receipt.at,
         total: receipt.total,
         lines: u32::try_from(receipt.lines.len()).expect("few"),

@@ -1,5 +1,7 @@
 //! The second pass over a file: compares the staged items with the catalogue, and plans the edits.
 
+use std::collections::HashSet;
+
 use domain::barcode;
 use domain::item::Item;
 use link::datasets::local;
@@ -72,11 +74,29 @@ impl GoodsImport<'_> {
 
     async fn compare_page(&mut self, page: StagedItems, plan: &mut ImportPlan) -> anyhow::Result<()> {
         let mut changes = PageChanges::default();
-        for (code, staged) in page {
+        for (code, mut staged) in page {
+            self.keep_charged_deposit(&code, &mut staged).await?;
             self.compare_item(code, staged, &mut changes)?;
         }
         plan.push(&changes.edits)?;
         Ok(self.store(WAITING, changes.waiting, changes.dropped).await?)
+    }
+
+    /// Tills cannot sell an item whose deposit is gone, so a record that removes one is not followed.
+    async fn keep_charged_deposit(&mut self, code: &str, staged: &mut StagedItem) -> anyhow::Result<()> {
+        let Some(before) = staged.before.as_deref().filter(|_| staged.item.is_none()) else { return Ok(()) };
+        if self.charged_deposits.is_none() {
+            let charged = self.charged_deposits.insert(HashSet::new());
+            let mut scan = CatalogueScan::default();
+            while let Some(items) = scan.next(&self.database.reader).await? {
+                charged.extend(items.into_iter().filter_map(|item| Some(item.deposit?.0)));
+            }
+        }
+        if self.charged_deposits.as_ref().is_some_and(|charged| charged.contains(code)) {
+            staged.item = Some(from_body(before)?);
+            self.feed.oddity(staged.line, format!("item {code} is the deposit of other items, and is kept"));
+        }
+        Ok(())
     }
 
     fn compare_item(&mut self, code: String, mut staged: StagedItem, changes: &mut PageChanges) -> anyhow::Result<()> {

@@ -69,3 +69,10 @@ pub(super) async fn settle_trouble(page: &ShopOfficePage, purchase: &Purchase) -
     page.dismiss_trouble(purchase.id).await.map_err(|error| error.http_error(&page.l10n))?;
     log(page, purchase, "trouble_settled", json!({})).await
 }
+
+/// It erases this order alone. A customer's own page erases all of theirs.
+pub(super) async fn erase_buyer(page: &ShopOfficePage, purchase: &Purchase) -> Result<(), HttpError> {
+    page.erase_buyer(purchase).await.map_err(|error| error.http_error(&page.l10n))?;
+    page.database.wipe_log().await;
+    log(page, purchase, "erased", json!({ "buyer": db::changes::HIDDEN })).await
+}

@@ -1,4 +1,4 @@
-//! What online sales add to the inbox and to the search of the whole site.
+//! What online sales add to the inbox, to customers' pages and to the search of the whole site.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -8,13 +8,14 @@ use sea_orm::FromQueryResult;
 use tickets::rights::{ManageTickets, ServeOnlineBuyers, ViewOnlineSales};
 use web::address::with_query;
 use web::components::{PageLink, Panel, PanelRow, StatusTone, dotted};
-use web::contributions::{Contribution, ContributionResult, InboxEntry, PageTopic, SEARCH_HITS_MAX};
+use web::contributions::{Contribution, ContributionResult, InboxEntry, PANEL_ROWS_MAX, PageTopic, SEARCH_HITS_MAX};
 use web::http_error::HttpError;
 use web::places::store_names;
 
 use super::listing::{self, PurchaseQuery, PurchaseSummary, order_address, variant_text};
 use super::venues::{ShopLack, lacks};
 use super::{PATH, ShopOfficePage, has_venues, mirror_of, venue_address};
+use crate::buyers::purchases_of;
 
 #[derive(FromQueryResult)]
 struct TroubleCount {
@@ -28,6 +29,17 @@ pub(super) async fn contribute(page: ShopOfficePage, topic: Rc<PageTopic>) -> Co
     let mut part = Contribution::default();
     match &*topic {
         PageTopic::Search(text) if page.may(ViewOnlineSales) => part.panels.extend(found(&page, text.as_str()).await?),
+        PageTopic::Customer { numbers, .. } if page.may(ViewOnlineSales) => {
+            let mut orders = orders_of(&page, numbers).await?;
+            orders.retain(|order| page.principal.stores.has(&order.store));
+            let rows = Vec::from_iter(orders.iter().take(PANEL_ROWS_MAX).map(|order| customer_row(&page, order)));
+            let panel = Panel { is_aside: true, position: 3, title: page.tr("office-title"), rows, ..Panel::default() };
+            part.panels.extend((!orders.is_empty()).then_some(panel));
+        }
+        PageTopic::PersonalData { numbers } => {
+            let orders = orders_of(&page, numbers).await?;
+            part.personal_data.extend((!orders.is_empty()).then(|| ("ticket_orders", serde_json::json!(orders))));
+        }
         PageTopic::Inbox if has_venues(&page.site) => {
             if page.may(ServeOnlineBuyers) {
                 part.inbox.extend(troubled_orders(&page).await?);
@@ -39,6 +51,22 @@ pub(super) async fn contribute(page: ShopOfficePage, topic: Rc<PageTopic>) -> Co
         _ => {}
     }
     Ok(part)
+}
+
+async fn orders_of(page: &ShopOfficePage, numbers: &[String]) -> Result<Vec<PurchaseSummary>, HttpError> {
+    let found = purchases_of(&page.database.reader, numbers.iter().map(String::as_str).collect()).await;
+    Ok(found.map_err(HttpError::internal)?.iter().map(PurchaseSummary::of).collect())
+}
+
+fn customer_row(page: &ShopOfficePage, order: &PurchaseSummary) -> PanelRow {
+    PanelRow {
+        icon: "ticket",
+        title: order.show.clone(),
+        href: order_address(&order.store, order.number),
+        note: dotted(&[&order.starts_text(&page.l10n), &order.stage_text(&page.l10n)]),
+        value: page.amount(order.paid),
+        ..PanelRow::default()
+    }
 }
 
 async fn found(page: &ShopOfficePage, text: &str) -> Result<Option<Panel>, HttpError> {

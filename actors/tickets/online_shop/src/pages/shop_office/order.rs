@@ -168,6 +168,19 @@ impl OrderSheet<'_> {
         section
     }
 
+    fn personal_data(&self) -> Option<Section> {
+        let OrderSheet { page, purchase, .. } = self;
+        let mut section = Section::new(page.tr("office-personal")).note(page.tr("office-personal-note")).folded();
+        if !purchase.customer.is_empty() {
+            section
+                .links
+                .extend(page.link("office-customer", with_query("/accounts", [("q", purchase.customer.as_str())])));
+        }
+        let erase = button("erase", page.tr("office-erase")).asks(page.tr("office-erase-sure"));
+        section.forms.push(self.form(String::new(), vec![erase]));
+        (!purchase.buyer.email.is_empty() && !purchase.is_open() && page.may(ServeOnlineBuyers)).then_some(section)
+    }
+
     fn refunds(&self) -> Option<Section> {
         let OrderSheet { page, purchase, .. } = self;
         let l10n = &page.l10n;
@@ -198,7 +211,14 @@ impl OrderSheet<'_> {
 
 fn show(page: &ShopOfficePage, purchase: &Purchase, flash: Flash) -> HttpResult {
     let sheet = OrderSheet { page, purchase, summary: PurchaseSummary::of(purchase) };
-    let parts = [sheet.offer(), sheet.trouble(), Some(sheet.facts()), Some(sheet.tickets()), sheet.refunds()];
+    let parts = [
+        sheet.offer(),
+        sheet.trouble(),
+        Some(sheet.facts()),
+        Some(sheet.tickets()),
+        sheet.refunds(),
+        sheet.personal_data(),
+    ];
     let mut sections = Vec::from_iter(parts.into_iter().flatten());
     for section in &mut sections {
         section.facts.retain(|(_, value)| !value.is_empty());
@@ -243,6 +263,7 @@ enum PurchaseDeskAction {
     Full,
     Terms,
     Agree,
+    Erase,
     #[serde(other)]
     Unknown,
 }
@@ -270,6 +291,7 @@ async fn carry_out(
         // A trouble that has come up since the page was drawn has not been seen.
         PurchaseDeskAction::Settle if purchase.trouble.as_ref().map(word_of) != Some(&form.trouble) => Ok(""),
         PurchaseDeskAction::Settle => actions::settle_trouble(page, purchase).await.map(|()| "saved"),
+        PurchaseDeskAction::Erase => actions::erase_buyer(page, purchase).await.map(|()| "saved"),
         PurchaseDeskAction::Unknown => Err(HttpError::bad_request(page.tr("office-no-action"))),
         PurchaseDeskAction::Full | PurchaseDeskAction::Terms | PurchaseDeskAction::Agree => {
             let wish = typed_wish(purchase, form, &page.principal.name);

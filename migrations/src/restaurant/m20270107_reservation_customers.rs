@@ -1,0 +1,24 @@
+//! Reservations refer to their customers.
+
+use sea_orm_migration::prelude::*;
+
+use crate::step::SchemaStep;
+
+const STATEMENTS: &[&str] = &[
+    "ALTER TABLE restaurant_reservation ADD COLUMN customer TEXT",
+    "CREATE INDEX restaurant_reservation_customer ON restaurant_reservation (customer) WHERE customer IS NOT NULL",
+];
+
+pub(crate) struct Migration;
+
+impl SchemaStep for Migration {
+    const FILE: &str = file!();
+    const UNDO: Option<&[&str]> = Some(&[
+        "DROP INDEX restaurant_reservation_customer",
+        "ALTER TABLE restaurant_reservation DROP COLUMN customer",
+    ]);
+
+    async fn up(manager: &SchemaManager<'_>) -> Result<(), DbErr> {
+        crate::ddl::execute(manager, STATEMENTS).await
+    }
+}
