@@ -1,9 +1,10 @@
 //! Follows items that are merged or get another code.
 //!
 //! Movements never change (SK-1), so a production hands the old code's goods to its successor, at their cost. A receipt
-//! or a document that brings the old code later leaves a rest there, and that is handed over in the same way.
+//! or a document that brings the old code later leaves a rest there, and that is handed over in the same way. If it
+//! leaves a shortage, the earlier handover was too large and is corrected.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use db::QueryExt;
 use db::bulk::{self, UpsertSpec};
@@ -16,6 +17,7 @@ use sea_orm::{DatabaseTransaction, DbErr, FromQueryResult};
 use crate::documents::{self, queries};
 use crate::rows::values;
 use crate::rules::ExpiryLots;
+use crate::rules::document::check_open;
 use crate::rules::movements::HANDOVER;
 use crate::rules::recipe::Recipe;
 use crate::{Stock, StockError, StockTransaction, ledger, setup};
@@ -150,16 +152,69 @@ impl Stock {
         let Some(balance) = balances.get(&rest.item) else { return Ok(()) };
         let mut lots = balance.lots.clone();
         for (place, quantity) in &balance.places {
+            let quantity = *quantity + take_back(&change, rest, place, -*quantity).await?;
+            if quantity.is_zero() {
+                continue;
+            }
             let document = StockDocument {
                 place: place.clone(),
                 reference: HANDOVER.to_owned(),
                 note: format!("{} → {}", rest.item, rest.successor),
-                lines: handover_lines(rest, *quantity, &mut lots),
+                lines: handover_lines(rest, quantity, &mut lots),
                 ..StockDocument::new(StockDocumentKind::Production, &rest.store)
             };
             change.enter("", document, None).await?;
         }
         Ok(change.transaction.commit().await?)
+    }
+}
+
+/// Lowers what the old code has handed over by up to `shortage`, and returns by how much. Goods that it never had would
+/// otherwise stay in the successor's average cost, and at none.
+async fn take_back(
+    change: &StockTransaction,
+    rest: &MergedRest,
+    place: &str,
+    shortage: Quantity,
+) -> Result<Quantity, StockError> {
+    if !shortage.is_positive() {
+        return Ok(Quantity::ZERO);
+    }
+    let mut left = shortage;
+    for old in queries::handovers(&change.transaction, &rest.store, &rest.item).await? {
+        if old.place != place || check_open(&old, change.closed).is_err() {
+            continue;
+        }
+        let mut lines = old.lines.clone();
+        for line in lines.iter_mut().rev().filter(|line| line.item != rest.item) {
+            let taken = line.quantity.min(left);
+            left = left - taken;
+            line.quantity = line.quantity - taken;
+            line.parts = vec![(rest.item.clone(), line.quantity)];
+        }
+        lines.retain(|line| line.quantity.is_positive());
+        if lines.is_empty() {
+            Box::pin(change.reverse("", old.id)).await?;
+        } else if lines != old.lines {
+            let correction = StockDocument { id: 0, version: 0, replaces: old.id, lines, ..old };
+            Box::pin(change.enter("", correction, None)).await?;
+        }
+    }
+    Ok(shortage - left)
+}
+
+/// Gives lines the codes that they have on `source`, the document that they correct or answer. Its movements are under
+/// those codes, whatever has been merged since.
+pub(crate) fn keep_codes(lines: &mut [DocumentLine], source: &StockDocument, successors: &Successors) {
+    let own = BTreeSet::from_iter(source.lines.iter().map(|line| line.item.as_str()));
+    let former = BTreeMap::from_iter(own.iter().map(|code| (successors.current(code), *code)));
+    for (index, line) in lines.iter_mut().enumerate() {
+        let in_its_place = source.lines.get(index).map(|old| old.item.as_str());
+        let in_its_place = in_its_place.filter(|code| successors.current(code) == line.item);
+        let elsewhere = former.get(line.item.as_str()).copied().filter(|_| !own.contains(line.item.as_str()));
+        if let Some(code) = in_its_place.or(elsewhere) {
+            code.clone_into(&mut line.item);
+        }
     }
 }
 

@@ -460,7 +460,8 @@ async fn change(page: &ItemFormPage, query: &ItemQuery, sent: &mut Lenient<ItemF
     }
     // Only the item's page warns about a shared barcode.
     let document = query.document.filter(|_| twin.is_empty());
-    Ok(redirect(&document.map_or(address, |id| format!("/stock/document?id={id}"))))
+    let to_draft = |id: u64| with_query("/stock/document", [("id", id.to_string().as_str()), ("add", &code.0)]);
+    Ok(redirect(&document.map_or(address, to_draft)))
 }
 
 /// Returns the code of another item that has one of the barcodes which this one is given.

@@ -26,8 +26,10 @@ impl Stock {
 
     /// Finds or makes the draft that returns the goods of a posted delivery, at its prices and against its invoice.
     pub async fn send_back(&self, who: &str, id: i64) -> Result<StockDocument, StockError> {
+        let successors = program::items::successors(&self.database.reader).await?;
+        let of_today = |line: DocumentLine| DocumentLine { item: successors.current(&line.item).to_owned(), ..line };
         self.follow_up(who, id, StockDocumentKind::SupplierReturn, |delivery| StockDocument {
-            lines: accepted_lines(&delivery).collect(),
+            lines: accepted_lines(&delivery).map(of_today).collect(),
             party: delivery.party,
             place: delivery.place,
             ..StockDocument::default()

@@ -43,6 +43,7 @@ pub(crate) async fn post(
     // They are booked together with the new movements, so that what follows is revalued once.
     let mut reversals = cancel_replaced(change, who, &document).await?;
 
+    keep_source_codes(change, &mut document).await?;
     drop_unpriced(&mut document);
     complete(change, &mut document).await?;
     check_posting(&document, change.now, change.closed)?;
@@ -99,6 +100,23 @@ async fn cancel_replaced(
         return Err(validation_error!("", "bad-not-posted").into());
     }
     Ok(reversals)
+}
+
+/// A return to the supplier takes today's goods, so it alone goes by today's codes.
+async fn keep_source_codes(change: &StockTransaction, document: &mut StockDocument) -> Result<(), StockError> {
+    let basis = if document.kind == StockDocumentKind::SupplierReturn { 0 } else { document.basis };
+    let source = if document.replaces == 0 { basis } else { document.replaces };
+    if source == 0 || document.reference == movements::HANDOVER {
+        return Ok(());
+    }
+    let successors = program::items::successors(&change.transaction).await?;
+    match get(&change.transaction, source).await {
+        Ok(source) => merges::keep_codes(&mut document.lines, &source, &successors),
+        // The check of the basis says so in its own words.
+        Err(StockError::Unknown) => {}
+        Err(error) => return Err(error),
+    }
+    Ok(())
 }
 
 async fn next_number(change: &StockTransaction, document: &StockDocument) -> Result<i64, DbErr> {

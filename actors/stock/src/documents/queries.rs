@@ -15,6 +15,7 @@ use sea_orm::{
 
 use super::body;
 use crate::StockError;
+use crate::rules::movements::HANDOVER;
 
 /// At most this many of a store's open documents or drafts are looked at, newest first.
 const OPEN_MAX: u64 = 2_000;
@@ -190,6 +191,11 @@ pub(super) async fn posted_invoices(
 }
 
 /// Returns a document's number. It uses raw SQL for speed: an item's page runs it for every document that it lists.
+pub(crate) async fn is_handover(db: &dyn Executor, id: i64) -> Result<bool, DbErr> {
+    let select = "SELECT id FROM stock_document WHERE id = $1 AND kind = 'production' AND reference = $2";
+    Ok(db::sql(select, [id.into(), HANDOVER.into()]).fetch_value::<i64>(db).await?.is_some())
+}
+
 pub(crate) async fn number_of(db: &dyn Executor, id: i64) -> Result<Option<i64>, DbErr> {
     db::sql("SELECT number FROM stock_document WHERE id = $1", [id.into()]).fetch_value(db).await
 }
@@ -230,5 +236,16 @@ pub(crate) async fn unfinished(db: &dyn Executor) -> Result<Vec<StockDocument>, 
     let mut found = find(db, drafts.order_by_desc(Column::Id).limit(OPEN_MAX)).await?;
     let orders = still_open().filter(is_kind(StockDocumentKind::Order));
     found.extend(find(db, orders.order_by_desc(Column::Id).limit(OPEN_MAX)).await?);
+    Ok(found)
+}
+
+/// Lists the posted productions that have taken goods from this code of a merged item, the latest first.
+pub(crate) async fn handovers(db: &dyn Executor, store: &str, item: &str) -> Result<Vec<StockDocument>, DbErr> {
+    let select = "SELECT number FROM stock_movement WHERE store = $1 AND item = $2 AND till = 0 AND number IN \
+                  (SELECT id FROM stock_document WHERE store = $1 AND kind = 'production' AND reference = $3)";
+    let ids: Vec<i64> = db::sql(select, [store.into(), item.into(), HANDOVER.into()]).fetch_column(db).await?;
+    let posted = in_state(DocumentState::Posted).filter(Column::Id.is_in(ids));
+    let mut found = find(db, posted.order_by_desc(Column::Id).limit(OPEN_MAX)).await?;
+    found.retain(|document| document.lines.iter().flat_map(|line| &line.parts).all(|(part, _)| part == item));
     Ok(found)
 }

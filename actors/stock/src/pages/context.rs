@@ -64,6 +64,8 @@ pub(super) struct ViewQuery {
     pub(super) format: String,
     /// A long list goes on after this key.
     pub(super) after: String,
+    /// A draft offers to add this item, which has just been made for it.
+    pub(super) add: String,
     /// It names what the form before has done.
     done: String,
 }

@@ -82,6 +82,9 @@ async fn apply(
     }
 
     let from = query.first_line(context, &document);
+    // What is still in the box for a new line must not be lost, and must be seen before it is posted.
+    let is_posting = matches!(action, DocumentAction::Post | DocumentAction::PostAndClose);
+    let action = if is_posting && !form.add.is_empty() { DocumentAction::Save } else { action };
     Ok(NextStep::Go(match action {
         DocumentAction::Save => {
             let mut draft = editor::read(context, form, document, from).await?;

@@ -334,7 +334,7 @@ pub(super) async fn form_html(
         hidden.push(("rest", word_of(&OrderRest::Follows).to_owned()));
     }
 
-    let add = refused.map_or("", |form| form.add.as_str());
+    let add = refused.map_or(context.view.add.as_str(), |form| form.add.as_str());
     let add_error = context.errors().into_iter().find(|invalid| invalid.field == adding::FIELD);
     let kind = word_of(&draft.kind).replace('_', "-");
     let figures = draft_notices::figures(context, compared).await?.into_iter();

@@ -146,7 +146,7 @@ fn balance_figures(
             Some(minor) => Money::from_minor(minor),
             None => context.method().of(balance.cost_of(Quantity::ONE)),
         };
-        figures.extend([("unit_cost", context.l10n.money(cost)), ("value", context.l10n.money(value))]);
+        figures.extend([("unit_cost", context.page.amount(cost)), ("value", context.page.amount(value))]);
     }
     figures
 }
@@ -235,7 +235,9 @@ async fn movements(
     let ids: BTreeSet<i64> =
         found.iter().map(|row| row.movement.key).filter(|key| key.till == 0).map(|key| key.number).collect();
     let mut numbers = BTreeMap::new();
+    let mut handovers = BTreeSet::new();
     for id in ids {
+        handovers.extend(documents::queries::is_handover(context.db(), id).await?.then_some(id));
         numbers.insert(id, documents::queries::number_of(context.db(), id).await?);
     }
     let source = |MovementKey { till, number, .. }: MovementKey| match till {
@@ -250,10 +252,13 @@ async fn movements(
         row
     });
 
+    let is_handover = |movement: &StockMovement| {
+        movement.key.till == 0 && movement.kind != MovementType::Reversal && handovers.contains(&movement.key.number)
+    };
     let method = context.method();
     let table = ReportBuilder::new(with_stock)
         .text("at", |row| context.time(store, row.movement.key.at_ms))
-        .word("kind", |row| <&str>::from(row.movement.kind))
+        .word("kind", |row| if is_handover(row.movement) { "handover" } else { <&str>::from(row.movement.kind) })
         .text("number", |row| source(row.movement.key))
         .text("note", |row| movement_note(context, row.movement))
         .quantity("change", |row| row.effect.quantity)

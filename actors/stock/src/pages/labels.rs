@@ -30,11 +30,13 @@ pub(super) async fn form(
         return Ok(None);
     }
 
-    let items = catalogue::items(context.db(), lines.iter().map(|line| line.item.as_str()).collect()).await?;
+    let successors = program::items::successors(context.db()).await?;
+    let items =
+        catalogue::items(context.db(), lines.iter().map(|line| successors.current(&line.item)).collect()).await?;
     let mut form = Form::post("", PRINT_LABELS, vec![button("list_labels", context.tr("print-labels"))]);
     for line in lines {
-        if let Some(item) = items.get(&line.item) {
-            form = form.hidden("item", &line.item).hidden("copies", copies(item.unit, line.accepted()).to_string());
+        if let Some(item) = items.get(successors.current(&line.item)) {
+            form = form.hidden("item", &item.code.0).hidden("copies", copies(item.unit, line.accepted()).to_string());
         }
     }
     Ok(Some(form.hidden("store", &document.store)))
