@@ -162,7 +162,8 @@ pub async fn tree(
         partitions: deps.cluster.as_ref().map_or_else(PartitionShare::always_whole, Cluster::partitions),
         directory,
         datasets,
-        datasets_changed: Notifier::new(),
+        // Only several processes have a relay between the two.
+        datasets_changed: if deps.cluster.is_some() { Notifier::new() } else { deps.published.clone() },
         apply: DocumentPipeline::new(TradeLedger::new(false).tells_last_zone(deps.last_zone.clone())),
         events: EventPublisher::default(),
         mailer: Mailer::default(),

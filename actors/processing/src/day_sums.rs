@@ -24,7 +24,7 @@ use crate::desk::words::{MONEY_ASSET, day_paid};
 use crate::ledger_writer::LedgerHandle;
 use crate::machine::date_of;
 use crate::machine::root::Root;
-use crate::rules::ledger::transfer::{PENDING, Transfer, VOID_PENDING};
+use crate::rules::ledger::transfer::{PENDING, Transfer, TransferCode, VOID_PENDING};
 use crate::rules::ledger::{AccountId, AccountKind, ResultCode};
 use crate::store::Block;
 use crate::store::index::each_posting;
@@ -94,6 +94,13 @@ impl BlockSums {
     fn add(&mut self, day: NaiveDate, transfer: &Transfer) {
         let Transfer { debit, credit, amount, .. } = *transfer;
         if stays_in_wallet(transfer) {
+            return;
+        }
+        // A debt that moves in a merge is no purchase, and so keeps its age.
+        let is_merge = matches!(transfer.code, TransferCode::MergeMove | TransferCode::UnmergeMove);
+        if is_merge && wallet_account(debit) == Some(BookAccount::Customers) {
+            self.debts.entry((credit.owner(), day)).or_default().paid += amount;
+            self.debts.entry((debit.owner(), day)).or_default().paid -= amount;
             return;
         }
         self.add_side(day, credit, debit, amount);

@@ -106,7 +106,8 @@ pub(crate) async fn changes(db: &dyn Executor, owner: u64) -> Result<Vec<Value>,
 
 /// Removes these records' names and numbers from the log of changes, the trail and the stored imports, and deletes their
 /// sums of purchases.
-pub(crate) async fn forget(database: &Database, records: &[Customer]) -> Result<(), DbErr> {
+/// The trail of `others` may have these contacts too, and gets what they are today in place of what they were.
+pub(crate) async fn forget(database: &Database, records: &[Customer], others: &[Customer]) -> Result<(), DbErr> {
     let transaction = database.begin().await?;
     let owners = Vec::from_iter(records.iter().map(|record| record.owner));
     imports::redact_runs(&transaction, &CUSTOMERS, |record| record_without(record, &owners)).await?;
@@ -125,6 +126,17 @@ pub(crate) async fn forget(database: &Database, records: &[Customer]) -> Result<
         }
         for body in trail_bodies(&transaction, &owner).await? {
             db::trail::redact(&transaction, &body, &owner, redact_redo).await?;
+        }
+    }
+    for other in others {
+        let owner = other.owner.to_string();
+        let as_today = |redo: &mut Redo| {
+            let named = DeskChange::Named(other.clone()).redo();
+            redo.state =
+                if redo.key == named.key { named.state } else { DeskChange::Edited(other.clone()).redo().state };
+        };
+        for body in trail_bodies(&transaction, &owner).await? {
+            db::trail::redact(&transaction, &body, &owner, as_today).await?;
         }
     }
     transaction.commit().await?;

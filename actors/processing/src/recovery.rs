@@ -161,7 +161,8 @@ async fn redo(
         DeskChange::Named(later) => handle.ask(Vec::new(), move |root, _| root.name_again(&later)).await?,
         DeskChange::Erased { owner } => {
             let records = handle.ask(Vec::new(), move |root, _| root.records_of(owner)).await?;
-            personal_data::forget(database, &records).await?;
+            let others = handle.ask(Vec::new(), move |root, _| root.former_survivors(owner)).await?;
+            personal_data::forget(database, &records, &others).await?;
             handle.ask(Vec::new(), move |root, _| root.erase(owner)).await?;
             RedoOutcome::Done
         }

@@ -263,7 +263,7 @@ merge-undone = customer { $from } into customer { $into }, undone
 merge-form = Merge another customer into this one
 merge-twin = { $name } has the same email. Is it the same person?
 merge-namesake = Another customer is called { $name } too. Is it the same person?
-merge-note = Cards, money and points of the other customer move here. It can be undone for 30 days.
+merge-note = Cards, money, points and debts of the other customer move here, and the higher credit limit holds. It can be undone for 30 days.
 merge-undo = Undo the merge
 merge-undo-note = Customer { $number } becomes a separate customer again.
 

@@ -2,7 +2,7 @@
 tab-import = Import
 import-title = Import of customers and cards
 import-file = File
-import-note = CSV or Excel with a column of cards, phones, email addresses or gift cards. It may also have name, company, address, birthday, points, prepaid money and credit limit. You see a preview before anything changes.
+import-note = CSV or Excel with a column of names, cards, phones, email addresses or gift cards. It may also have company, address, birthday, points, prepaid money and credit limit. You see a preview before anything changes.
 import-again = Preview again
 import-apply = Import
 import-programme-title = Programme of points

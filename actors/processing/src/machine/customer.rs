@@ -204,6 +204,11 @@ impl Customer {
         self.contact.as_ref().is_some_and(|contact| contact.phones.is_empty() && contact.email.is_empty())
     }
 
+    pub(crate) fn shares_email_with(&self, other: &Customer) -> bool {
+        let email = |customer: &Customer| email_key(customer).map(|(email, _)| email);
+        email(self).is_some() && email(self) == email(other)
+    }
+
     /// Tells whether only the emptied record is left of a customer whose import was undone.
     pub fn is_withdrawn(&self) -> bool {
         self.closed && !self.erased && self.forward.is_none() && self.cards.is_empty()

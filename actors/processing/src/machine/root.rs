@@ -15,6 +15,7 @@ pub mod desk;
 mod erasure;
 mod grants;
 mod late;
+mod merged_debts;
 pub mod merges;
 pub mod people;
 pub(crate) mod redo;
@@ -430,6 +431,7 @@ impl Root {
     fn after_credit(&mut self, wallet: AccountId, now: InputTime) {
         self.expire_now(wallet, now);
         self.settle_shortfall(wallet, now);
+        self.take_over_debts(wallet, now);
         self.forward(wallet, now);
         self.serve_wants(wallet, now);
     }

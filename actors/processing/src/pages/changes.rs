@@ -8,6 +8,7 @@ use messages::v1::business::Directory;
 use serde::Deserialize;
 use sheets::cell::DateOrder;
 use sheets::cell::plain_amount;
+use web::components::dotted;
 use web::forms::lenient::Lenient;
 use web::forms::picker::CUSTOMER_OPTIONS;
 use web::forms::stale::is_stamped;
@@ -203,8 +204,6 @@ pub(super) fn wallet_forms(l10n: &Localizer, view: &CustomerView, path: &str) ->
     let form = |title, buttons| Form::post(l10n.tr(title), path, buttons);
     let field = |name, label, kind| field(l10n, name, label, kind);
     let mut forms = vec![limit_form(l10n, view.notation, &view.customer, path)];
-    let other =
-        || field("number", "field-other", FieldKind::Text).suggests(CUSTOMER_OPTIONS).help(l10n.tr("field-other-help"));
     if !view.wallets.is_empty() {
         let wallet_field = view.wallet_field(l10n);
         let operation = || operation_text(new_operation());
@@ -227,13 +226,19 @@ pub(super) fn wallet_forms(l10n: &Localizer, view: &CustomerView, path: &str) ->
                 vec![action_button(l10n, "transfer", "wallet-move").asks(l10n.tr("wallet-transfer-sure"))],
             )
             .hidden("operation", operation())
-            .fields(vec![wallet_field, other(), sum()]),
+            .fields(vec![wallet_field, other_field(l10n), sum()]),
         );
     }
-
-    let merge = action_button(l10n, "merge", "button-merge").asks(l10n.tr("merge-sure"));
-    forms.push(form("merge-form", vec![merge]).note(l10n.tr("merge-note")).fields(vec![other()]));
     forms
+}
+
+fn other_field(l10n: &Localizer) -> Field {
+    field(l10n, "number", "field-other", FieldKind::Text).suggests(CUSTOMER_OPTIONS).help(l10n.tr("field-other-help"))
+}
+
+pub(super) fn merge_form(l10n: &Localizer, path: &str) -> Form {
+    let merge = action_button(l10n, "merge", "button-merge").asks(l10n.tr("merge-sure"));
+    Form::post(l10n.tr("merge-form"), path, vec![merge]).note(l10n.tr("merge-note")).fields(vec![other_field(l10n)])
 }
 
 pub(super) fn adjust_form(l10n: &Localizer, view: &CustomerView, path: &str) -> Form {
@@ -254,12 +259,16 @@ pub(super) fn block_form(l10n: &Localizer, view: &CustomerView, path: &str) -> F
     Form::post(l10n.tr("customer-block"), path, vec![block]).note(l10n.tr_with("customer-block-note", exposed))
 }
 
-/// `twin` has the same mail address.
+/// `twin` has the same mail address or the same name.
 pub(super) fn twin_form(l10n: &Localizer, customer: &Customer, twin: &Customer, path: &str) -> Option<Form> {
     let merge = action_button(l10n, "merge", "button-merge").asks(l10n.tr("merge-sure"));
-    let key = if customer.has_only_name() || twin.has_only_name() { "merge-namesake" } else { "merge-twin" };
+    let key = if customer.shares_email_with(twin) { "merge-twin" } else { "merge-namesake" };
     let title = l10n.tr_with(key, [("name", twin.name.as_str().into())]);
-    Some(Form::post(title, path, vec![merge]).note(l10n.tr("merge-note")).hidden("number", twin.id()?))
+    let number = numbered(l10n, "customer-number", twin.owner);
+    let contacts = twin.contact.iter().flat_map(|it| it.phones.iter().chain([&it.email, &it.company]));
+    let who = dotted(&Vec::from_iter([&number].into_iter().chain(contacts).map(String::as_str)));
+    let note = format!("{who}. {}", l10n.tr("merge-note"));
+    Some(Form::post(title, path, vec![merge]).note(note).hidden("number", twin.id()?))
 }
 
 pub(super) fn unmerge_form(l10n: &Localizer, merge: u64, from: u64, path: &str) -> Form {

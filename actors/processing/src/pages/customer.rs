@@ -30,6 +30,7 @@ use crate::desk::words::{
 };
 use crate::machine::customer::Customer;
 use crate::machine::root::PeopleError;
+use crate::machine::root::Root;
 use crate::machine::root::views::WalletNow;
 use crate::rights::ChangeAccounts;
 use crate::rules::tiers::TierNow;
@@ -69,8 +70,7 @@ async fn load_view<R>(page: &Page<R, AccountsState>, owner: &str) -> Result<Cust
         let merged = merges.iter().flat_map(|(_, merge)| [merge.from, merge.into]).filter_map(|it| root.customer(it));
         let merged_names = merged.map(|other| (other.owner, other.name.clone())).collect();
         let email = customer.contact.as_ref().map_or("", |contact| &contact.email);
-        let namesakes =
-            root.with_name(&customer.name).filter(|other| other.has_only_name() || customer.has_only_name());
+        let namesakes = root.with_name(&customer.name).filter(|other| !other.shares_email_with(&customer));
         let twins = root.with_email(email).chain(namesakes).filter(|twin| twin.owner != owner);
         let twins = twins.take(TWINS_SHOWN).cloned().collect();
         Some(CustomerView {
@@ -156,6 +156,7 @@ async fn draw<R>(page: &Page<R, AccountsState>, owner: &str, query: &CustomerQue
         details
             .forms
             .extend(view.twins.iter().filter_map(|twin| changes::twin_form(l10n, &view.customer, twin, &path)));
+        details.forms.push(changes::merge_form(l10n, &path));
         details.forms.extend((!view.wallets.is_empty()).then(|| changes::adjust_form(l10n, &view, &path)));
         sections.insert(0, details);
     }
@@ -331,10 +332,14 @@ pub(super) async fn change(
         if let Some(stale) = changes::stale(&l10n, &directory, customer, &form) {
             return Ok(FormOutcome::Stale(stale));
         }
-        let before = log::customer(root, number, now);
+        let logged = |root: &Root| match form.action {
+            CustomerAction::Merge | CustomerAction::Unmerge => log::wallets(root, number, now),
+            _ => log::customer(root, number, now),
+        };
+        let before = logged(root);
         let applied =
             changes::apply(root, notation, number, &form, person, now).map_err(|error| rule_refusal(&l10n, &error))?;
-        let after = log::customer(root, number, now);
+        let after = logged(root);
         Ok(FormOutcome::Applied { applied, before, after })
     });
 

@@ -1,5 +1,8 @@
 //! Lists who owes what at the end of a day, by the age of the purchases. A payment goes to the oldest ones.
 
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
 use actix_web::web::Query;
 use chrono::NaiveDate;
 use db::QueryExt;
@@ -23,6 +26,7 @@ use web::routes::api::{JsonResponse, JsonResult};
 
 use super::customer::customer_title;
 use super::{AccountsState, customer_path, file_response, query_root};
+use crate::machine::date_of;
 
 pub(super) const PATH: &str = "/money/owed";
 pub(super) const API_PATH: &str = "/api/v1/customer-debts";
@@ -86,6 +90,24 @@ async fn read_days(page: &DebtsPage, until: NaiveDate) -> Result<Vec<DebtDay>, D
     db::sql(select, [until.into()]).fetch_rows(&page.log.reader).await
 }
 
+/// Lists the purchases of those who were merged into debtors, each as the debtor's own. They only tell a debt's age.
+async fn merged_purchases(page: &DebtsPage, days: &[DebtDay], until: NaiveDate) -> Result<Vec<DebtDay>, HttpError> {
+    let owing = BTreeSet::from_iter(days.iter().map(|row| row.owner));
+    let survivors = query_root(page, move |root, _| {
+        let in_force = root.merges().filter(|merge| !merge.debts.is_empty() && !merge.undone);
+        let by_then = in_force.filter(|merge| date_of(merge.day).is_some_and(|day| day <= until));
+        let owners = by_then.map(|merge| (merge.from.cast_signed(), root.resolve(merge.into).cast_signed()));
+        BTreeMap::from_iter(owners.filter(|(_, survivor)| owing.contains(survivor)))
+    });
+    let mut purchases = Vec::new();
+    for (merged, survivor) in survivors.await? {
+        let select = "SELECT owner, day, bought, bought AS paid FROM account_debt WHERE owner = $1 AND day <= $2";
+        let rows = db::sql(select, [merged.into(), until.into()]).fetch_rows::<DebtDay>(&page.log.reader).await;
+        purchases.extend(rows.map_err(HttpError::internal)?.into_iter().map(|row| DebtDay { owner: survivor, ..row }));
+    }
+    Ok(purchases)
+}
+
 fn chosen_day(page: &DebtsPage, query: &CustomerDebtsQuery) -> Result<NaiveDate, HttpError> {
     let day = cell::optional("day", &query.day, |text| cell::date(text, DateOrder::Unknown));
     Ok(day.map_err(|invalid| refuse_invalid(&page.l10n, &[], &[invalid]))?.unwrap_or(page.clock.today()))
@@ -93,7 +115,9 @@ fn chosen_day(page: &DebtsPage, query: &CustomerDebtsQuery) -> Result<NaiveDate,
 
 /// The largest debt comes first.
 async fn debtors(page: &DebtsPage, until: NaiveDate) -> Result<Vec<Debtor>, HttpError> {
-    let days = read_days(page, until).await.map_err(HttpError::internal)?;
+    let mut days = read_days(page, until).await.map_err(HttpError::internal)?;
+    days.extend(merged_purchases(page, &days, until).await?);
+    days.sort_by_key(|row| (row.owner, Reverse(row.day)));
     let mut debtors =
         Vec::from_iter(days.chunk_by(|one, next| one.owner == next.owner).map(|days| Debtor::of(days, until)));
     for part in debtors.chunks_mut(NAMES_AT_ONCE) {

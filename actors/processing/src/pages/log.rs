@@ -48,6 +48,16 @@ pub(super) fn customer(root: &Root, owner: u64, now: InputTime) -> Value {
     record
 }
 
+/// It is what the log has of a merge. The contacts that move are another customer's, who may be erased later.
+pub(super) fn wallets(root: &Root, owner: u64, now: InputTime) -> Value {
+    let mut record = customer(root, owner, now);
+    if let Some(fields) = record.as_object_mut() {
+        fields.retain(|name, _| !["email", "company", "address", "note", "cards"].contains(&name.as_str()));
+        fields.insert("merged".to_owned(), json!(root.one_person(owner)[1..]));
+    }
+    record
+}
+
 /// A submitted form, for what has no earlier state.
 pub(super) fn form(sent: &FormData) -> Value {
     let mut record = Map::new();

@@ -129,7 +129,9 @@ pub(super) async fn download(page: PersonalDataPage, owner: Path<u64>) -> HttpRe
 pub(super) async fn erase(page: &PersonalDataPage, owner: u64) -> Result<(), HttpError> {
     change(page, Vec::new(), move |root, now| root.require_settled(owner, now.moment.day)).await?;
     page.trail.flush().await.map_err(HttpError::internal)?;
-    personal_data::forget(&page.log, &records(page, owner).await?).await.map_err(HttpError::internal)?;
+    let records = records(page, owner).await?;
+    let others = query_root(page, move |root, _| root.former_survivors(owner)).await?;
+    personal_data::forget(&page.log, &records, &others).await.map_err(HttpError::internal)?;
 
     let erased = change(page, Vec::new(), move |root, now| {
         root.require_settled(owner, now.moment.day)?;

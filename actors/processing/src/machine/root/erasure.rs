@@ -12,6 +12,14 @@ impl Root {
         self.one_person(self.resolve(owner)).into_iter().filter_map(|owner| self.customer(owner).cloned()).collect()
     }
 
+    /// Lists those who had the contacts of this customer for a while, until a merge was undone.
+    pub(crate) fn former_survivors(&self, owner: u64) -> Vec<Customer> {
+        let owners = self.one_person(self.resolve(owner));
+        let undone = self.merges.values().filter(|merge| merge.undone && owners.contains(&merge.from));
+        let others = undone.filter(|merge| !owners.contains(&merge.into));
+        others.filter_map(|merge| self.customer(merge.into).cloned()).collect()
+    }
+
     /// Nobody could claim or collect money afterwards. Points and stamps lapse.
     pub(crate) fn require_settled(&self, owner: u64, day: Day) -> Result<(), PeopleError> {
         let wallets = self.records_of(owner).into_iter().flat_map(|record| self.wallets_now(record.owner, day));

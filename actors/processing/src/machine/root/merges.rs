@@ -25,10 +25,10 @@ pub const UNMERGE_DAYS: Day = 30;
 /// Limit per wallet on incoming transfers that are kept until a store confirms its copy.
 const ARRIVALS_MAX: usize = 1_000;
 /// How many merged customers are considered together with the surviving one.
-const MERGED_MAX: usize = 64;
+pub(super) const MERGED_MAX: usize = 64;
 
 /// What a merge did, so that it can be undone.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Merge {
     pub from: u64,
     pub into: u64,
@@ -39,11 +39,17 @@ pub struct Merge {
     /// The surviving customer has taken these from the other.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub filled: Vec<ContactField>,
+    /// The surviving customer had these wallets, until they got the other's higher limits.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub raised: Vec<CustomerWallet>,
+    /// The surviving customer has taken over these debts.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub debts: Vec<MovedBalance>,
 }
 
 impl Merge {
     fn new(from: u64, into: u64, cards: Vec<Card>, day: Day) -> Merge {
-        Merge { from, into, day, cards, moved: Vec::new(), undone: false, filled: Vec::new() }
+        Merge { from, into, day, cards, ..Merge::default() }
     }
 }
 
@@ -102,7 +108,7 @@ impl Root {
         let merge = self.merges.get(&number).filter(|merge| !merge.undone).ok_or(PeopleError::NoMerge)?;
         let into = self.resolve(merge.into);
         let wallet = |moved: &MovedBalance| Some(AccountId::wallet(moved.to.kind()?, moved.to.asset(), into));
-        let wallets = BTreeSet::from_iter(merge.moved.iter().filter_map(wallet));
+        let wallets = BTreeSet::from_iter(merge.moved.iter().chain(&merge.debts).filter_map(wallet));
         let at_stores: i64 = wallets.into_iter().map(|wallet| self.ask_back(wallet, 0)).sum();
         if at_stores > 0 { Err(PeopleError::AtStores) } else { Ok(()) }
     }
@@ -125,13 +131,17 @@ impl Root {
         if let (Some(own), Some(given)) = (&mut target.contact, &source.contact) {
             own.give_back((**given).clone(), &merge.filled);
         }
+        for held in &mut target.wallets {
+            let former = merge.raised.iter().find(|old| (old.wallet, old.asset) == (held.wallet, held.asset));
+            held.limit = former.map_or(held.limit, |old| old.limit.min(held.limit));
+        }
         source.forward = None;
         source.closed = false;
         merge.undone = true;
-        let moved = std::mem::take(&mut merge.moved);
         self.hand_over(target, source);
-        self.put_merge(number, Merge { moved: moved.clone(), ..merge });
-        for moved in &moved {
+        self.put_merge(number, merge.clone());
+        self.give_back_debts(&merge.debts, into, now);
+        for moved in &merge.moved {
             let to = AccountId::wallet(moved.to.kind().unwrap_or(AccountKind::Prepaid), moved.to.asset(), into);
             self.move_wallet(to, moved.from, TransferCode::UnmergeMove, Some(moved), now);
         }
@@ -153,9 +163,17 @@ impl Root {
         let new_cards = cards.iter().filter(|card| !is_known(card)).cloned().collect::<Vec<_>>();
         target.cards.extend(new_cards);
         target.cards.truncate(CARDS_MAX);
+        let mut raised = Vec::new();
         for held in &source.wallets {
             if !target.has(held.wallet, held.asset) {
                 target.wallets.push(CustomerWallet { limit: 0, ..*held });
+            }
+            let is_lower = |own: &&mut CustomerWallet| {
+                (own.wallet, own.asset) == (held.wallet, held.asset) && own.limit < held.limit
+            };
+            if let Some(own) = target.wallets.iter_mut().find(is_lower) {
+                raised.push(*own);
+                own.limit = held.limit;
             }
         }
 
@@ -168,7 +186,7 @@ impl Root {
         }
 
         self.hand_over(source, target);
-        let number = self.record_merge(Merge { filled, ..Merge::new(from, into, cards, now.moment.day) });
+        let number = self.record_merge(Merge { filled, raised, ..Merge::new(from, into, cards, now.moment.day) });
         for account in self.wallets_of(from) {
             self.forward(account, now);
         }
@@ -208,7 +226,7 @@ impl Root {
     }
 
     /// The active merge of this customer into another.
-    fn merge_of(&self, owner: u64) -> Option<(u64, Merge)> {
+    pub(super) fn merge_of(&self, owner: u64) -> Option<(u64, Merge)> {
         let of_owner = self.merges.iter().rev().find(|(_, merge)| merge.from == owner && !merge.undone);
         of_owner.map(|(number, merge)| (*number, merge.clone()))
     }
@@ -223,6 +241,7 @@ impl Root {
         }
         let Some(kind) = wallet.kind() else { return };
         let to = AccountId::wallet(kind, wallet.asset(), into);
+        self.take_over_debt(wallet, to, now);
         if let Some(moved) = self.move_wallet(wallet, to, TransferCode::MergeMove, None, now) {
             // The funds have passed every merge on their way, and go back if any of them is undone.
             let mut passed = owner;
@@ -286,26 +305,33 @@ impl Root {
     ) -> Option<MovedBalance> {
         let account = self.book.ledger.account(from)?;
         let free = account.credits_posted - account.debits_posted - account.debits_pending;
-        let moved = account.debits_posted.to_le_bytes();
         let lots = self.movable_lots(from, only);
         let amount = match (from.has_lots(), only) {
             (true, _) => lots.iter().map(|slice| slice.amount).sum(),
             (false, Some(only)) => free.min(only.amount),
             (false, None) => free,
         };
+        let moved = MovedBalance { from, to, amount, lots };
+        self.post_move(&moved, code, now).then_some(moved)
+    }
+
+    /// Returns whether anything has moved.
+    pub(super) fn post_move(&mut self, moved: &MovedBalance, code: TransferCode, now: InputTime) -> bool {
+        let MovedBalance { from, to, amount, .. } = *moved;
+        let Some(debited) = self.book.ledger.account(from).map(|account| account.debits_posted) else { return false };
         if amount <= 0 || !self.open_wallet(to) {
-            return None;
+            return false;
         }
 
-        let subject: [&[u8]; 4] = [b"merge", &from.0.to_le_bytes(), &to.0.to_le_bytes(), &moved];
+        let subject: [&[u8]; 4] = [b"merge", &from.0.to_le_bytes(), &to.0.to_le_bytes(), &debited.to_le_bytes()];
         let mut transfer = movement(derived(now, &subject).line(1), code, from, to, amount, 0);
-        transfer.slices = lots.clone();
+        transfer.slices.clone_from(&moved.lots);
         if !self.post(transfer, now).is_posted() {
-            return None;
+            return false;
         }
         let posted = self.book.last_posting().expect("it was just posted").transfer.clone();
         self.send_backup_copy(&posted, now);
-        Some(MovedBalance { from, to, amount, lots })
+        true
     }
 
     // Backup copies of transfers between customers.

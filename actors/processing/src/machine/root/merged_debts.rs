@@ -1,0 +1,55 @@
+//! Moves what a merged customer owes on account to the one who stays, and back if the merge is undone.
+//!
+//! A debt moves only as far as the limit covers it, so that no wallet is overdrawn. Payments bring the rest.
+
+use super::Root;
+use super::merges::{MERGED_MAX, MovedBalance};
+use crate::machine::InputTime;
+use crate::rules::ledger::AccountId;
+use crate::rules::ledger::transfer::TransferCode;
+
+impl Root {
+    /// Rights at stores do not count. They pass on as funds when they come back, and as a debt when they are spent.
+    fn debt_of(&self, wallet: AccountId) -> i64 {
+        if wallet.has_lots() { 0 } else { (-self.total(wallet)).max(0) }
+    }
+
+    /// The debt goes from `debtor` to `payer`, so the money goes the other way.
+    fn move_debt(&mut self, debtor: AccountId, payer: AccountId, most: i64, code: TransferCode, now: InputTime) -> i64 {
+        let amount = most.min(self.book.ledger.available(payer, now.moment.day));
+        let payment = MovedBalance { from: payer, to: debtor, amount, lots: Vec::new() };
+        if self.post_move(&payment, code, now) { amount } else { 0 }
+    }
+
+    pub(super) fn take_over_debt(&mut self, merged: AccountId, survivor: AccountId, now: InputTime) {
+        let amount = self.move_debt(merged, survivor, self.debt_of(merged), TransferCode::MergeMove, now);
+        let Some(kind) = merged.kind().filter(|_| amount > 0) else { return };
+        // The debt has passed every merge on its way, and goes back if any of them is undone.
+        let mut passed = merged.owner();
+        for _ in 0..MERGED_MAX {
+            let Some((number, mut merge)) = self.merge_of(passed) else { break };
+            let from = AccountId::wallet(kind, merged.asset(), passed);
+            merge.debts.push(MovedBalance { from, to: survivor, amount, lots: Vec::new() });
+            passed = merge.into;
+            self.put_merge(number, merge);
+        }
+    }
+
+    /// Takes over what those who were merged into the wallet's owner still owe.
+    pub(super) fn take_over_debts(&mut self, wallet: AccountId, now: InputTime) {
+        if !self.meta.recovering && self.resolve(wallet.owner()) == wallet.owner() {
+            for merged in self.with_merged(wallet).skip(1) {
+                self.take_over_debt(merged, wallet, now);
+            }
+        }
+    }
+
+    /// What `survivor` has paid off since the merge stays paid.
+    pub(super) fn give_back_debts(&mut self, debts: &[MovedBalance], survivor: u64, now: InputTime) {
+        for debt in debts {
+            let Some(kind) = debt.to.kind() else { continue };
+            let wallet = AccountId::wallet(kind, debt.to.asset(), survivor);
+            self.move_debt(wallet, debt.from, debt.amount.min(self.debt_of(wallet)), TransferCode::UnmergeMove, now);
+        }
+    }
+}
