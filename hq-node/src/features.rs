@@ -81,7 +81,7 @@ pub fn all() -> Vec<Feature<HqDeps>> {
         }),
         Feature::new(restaurant_office::receiving::RECOVERY, crate::restaurant_losses::register),
         Feature::new(tickets::reports::hand_in::OFFICE_RECOVERY, |context, _| {
-            tickets::reports::hand_in::register_at_office(context)
+            tickets::reports::hand_in::register_at_office(context, ticket_shop::has_venues)
         }),
         Feature::new(processing::RECOVERY, accounts)
             .commands::<AccountsCommand>()

@@ -7,6 +7,7 @@ use domain::ids::TillId;
 use messages::v1::receipt::searching::ReceiptScope;
 use messages::v1::till::{TillCommand, TillReply};
 use reqwest::Method;
+use sandbox::mailbox::TestMailbox;
 use sandbox::management::{between, shows};
 use sandbox::office::until_ok;
 use sandbox::shop::Shop;
@@ -80,6 +81,18 @@ fn a_purchase_belongs_to_the_customer_however_the_phone_is_typed() {
             assert_eq!((reply.receipts.unwrap().len(), reply.customers.unwrap().len()), (1, 1), "{typed}");
         }
         assert!(!owner.page("/receipts?customer=tom").await.contains("/receipts/S1/1/1"));
+        shop.run(r#"{"do":"reprint","sequence":1,"approver":"9"}"#).await;
+        let paper = shop.paper(1);
+        assert!(paper.contains("Maria O'Neil") && !paper.contains("0142"), "{paper}");
+
+        let mailbox = TestMailbox::start().await;
+        let port = mailbox.port.to_string();
+        let server = [("server", "127.0.0.1"), ("port", &port), ("security", "plain"), ("sender", "shop@example.com")];
+        owner.submit("/deliveries/channel?kind=mail", &[&[("do", "save")], &server[..]].concat()).await;
+        let search = TillCommand::SearchReceipts { text: "maria".to_owned(), scope: ReceiptScope::All };
+        let of = at_till(&mut shop, search).await.receipts.unwrap()[0].uid;
+        at_till(&mut shop, TillCommand::MailCopy { of, to: "m@example.com".to_owned() }).await;
+        assert!(mailbox.wait("m@example.com", 1).await[0].text.contains("Maria O'Neil"));
 
         // A layaway keeps the customer of the sale, who earns the points when the goods are collected.
         shop.run(
@@ -175,6 +188,19 @@ fn customers_on_a_price_list_pay_its_prices_at_a_till_that_is_cut_off_and_on_ord
         let quote = json!({ "kind": "quote", "customer": { "id": trader.id }, "lines": lines });
         let quote = owner.send_json(Method::POST, "/api/v1/customer-orders", &quote).await;
         assert_eq!([&quote["total"], &quote["customer"]["name"]], ["600.00", "Café Uno"]);
+
+        // The item that stays in a merge takes a trade price that it lacks.
+        let merge = json!({ "from": "COFFEE", "into": "CHOC", "kind": "duplicate" });
+        let dearer = json!({ "name": "Chocolate", "price": "400.00", "vat": "22" });
+        owner.send_json(Method::PUT, "/api/v1/items/CHOC", &dearer).await;
+        owner.send_json(Method::POST, "/api/v1/item-merges", &merge).await;
+        shows(&owner, "/price-documents/2", "Chocolate").await;
+        shop.run(
+            r#"{"do":"settle"}
+{"do":"sell","code":"CHOC"}
+{"do":"card","number":"07700900003","expect":{"due":"300.00"}}"#,
+        )
+        .await;
         shop.close().await;
     });
 }
@@ -245,6 +271,45 @@ fn people_with_only_a_name_are_imported_once_and_a_namesake_is_offered_for_a_mer
     });
 }
 
+#[test]
+fn a_debt_and_its_limit_follow_a_merge_keep_their_age_and_go_back_when_it_is_undone() {
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        let buy = |card: &str| {
+            let pay = json!({ "do": "pay", "tender": "credit", "amount": "349.00", "number": card, "approver": "9" });
+            format!("{}\n{pay}\n{}", json!({ "do": "sell", "code": "COFFEE" }), json!({ "do": "settle" }))
+        };
+        shop.run(
+            r#"{"do":"account","card":"7100000001","name":"Sean Doyle","opening":{"credit":"700.00"}}
+{"do":"account","card":"7100000002","name":"S Doyle","opening":{"points":"0"}}"#,
+        )
+        .await;
+        shop.run(&buy("7100000001")).await;
+        shop.run(r#"{"do":"settle","at":"2026-06-02T09:00:00+03:00"}"#).await;
+        let owner = shop.visitor("admin").await;
+        let owes = async |day: &str, expected: Value| {
+            until_ok("the debts", async || {
+                let debts = owner.json(&format!("/money/owed?day={day}&format=json")).await;
+                let row = |row: &Value| json!([row["name"], row["owed"], row["up_to_60_days"]]);
+                let found = Value::from_iter(debts.as_array().unwrap().iter().map(row));
+                if found == expected { Ok(()) } else { Err(found.to_string()) }
+            })
+            .await;
+        };
+
+        let kept = page_of(&owner, "7100000002").await;
+        owner.submit(&kept, &[("do", "merge"), ("number", "7100000001")]).await;
+        owes("2026-07-02", json!([["S Doyle", "349.00", "349.00"]])).await;
+        shop.run(&buy("7100000002")).await;
+        owes("2026-07-02", json!([["S Doyle", "698.00", "349.00"]])).await;
+
+        owner.submit(&kept, &[("do", "unmerge"), ("merge", "1")]).await;
+        owes("2026-07-02", json!([["Sean Doyle", "349.00", "349.00"], ["S Doyle", "349.00", "0.00"]])).await;
+        assert_eq!(shop.incidents().await, [""; 0]);
+        shop.close().await;
+    });
+}
+
 /// Lists the databases of all nodes with their logs. Backups keep a customer until they expire.
 fn live_files(folder: &Path) -> Vec<PathBuf> {
     let paths = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
@@ -307,6 +372,16 @@ fn an_erased_customer_is_in_no_database_of_any_node() {
         let details = [("do", "details"), ("name", "Tessa Thornbury"), ("phone", "07700 900772")];
         owner.submit(&tess, &details).await;
         shows(&owner, &tess, "/customer-orders/").await;
+        // Somebody who stays has had Ada's contacts for a while.
+        add_on_page(&owner, &[("name", "Mo Stays"), ("phone", "07700 900775")]).await;
+        let mo = page_of(&owner, "07700900775").await;
+        owner.submit(&mo, &[("do", "merge"), ("number", "07700900771")]).await;
+        until_ok("the merge", async || {
+            let name = found(&mut shop, "inkwell", 1).await.remove(0).name;
+            if name == "Mo Stays" { Ok(()) } else { Err(name) }
+        })
+        .await;
+        owner.submit(&mo, &[("do", "unmerge"), ("merge", "1")]).await;
         assert!(files_with(shop.folder.path(), &PERSONAL).len() >= PERSONAL.len());
 
         for phone in ["07700900771", "07700900772", "07700900773", "07700900774"] {

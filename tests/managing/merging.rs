@@ -41,9 +41,12 @@ struct FirstItem {
 
 struct Trade {
     shop: Shop,
+    stock: stock::Stock,
     owner: Visitor,
     items: Vec<FirstItem>,
     points: i64,
+    /// It is the name that the cashier of till 2 has today.
+    cashier: String,
 }
 
 fn barcode(index: usize) -> String {
@@ -63,7 +66,7 @@ impl Trade {
         let lines = Vec::from_iter(codes.iter().map(|code| (code.as_str(), DELIVERED, "4.00")));
         enter(&stock, document(StockDocumentKind::Delivery, "S1", at("08:00"), &lines)).await;
         let items = codes.into_iter().map(|code| FirstItem { code, sold: 0, taken: Money::ZERO }).collect();
-        Trade { shop, owner, items, points: 0 }
+        Trade { shop, stock, owner, items, points: 0, cashier: String::new() }
     }
 
     /// A till refuses an item once it has heard that it is archived.
@@ -99,7 +102,7 @@ impl Trade {
         let code = self.items.choose(random).unwrap().code.clone();
         let other = self.items.choose(random).unwrap().code.clone();
         let address = format!("/api/v1/items/{code}");
-        match random.random_range(0..7) {
+        match random.random_range(0..8) {
             0 => drop(self.merge(&code, &other, "duplicate").await),
             1 => drop(self.merge(&code, &format!("N{step}"), "new_code").await),
             // Only the item that has had this code gets it back.
@@ -111,6 +114,11 @@ impl Trade {
                 let mut item: Value = serde_json::from_str(&page).unwrap();
                 item["name"] = format!("Name {step}").into();
                 self.owner.send_json(Method::PUT, &address, &item).await;
+            }
+            6 => {
+                self.cashier = format!("Cashier {step}");
+                let person = json!({ "name": self.cashier, "role": "senior_cashier" });
+                self.owner.send_json(Method::PUT, "/api/v1/operators/2", &person).await;
             }
             _ => {
                 let Some(page) = self.owner.try_page(&address).await else { return };
@@ -143,6 +151,10 @@ impl Trade {
             sales.collect(),
         )
         .await;
+
+        let by_cashier = self.owner.json("/api/v1/reports/sales?by=cashier&from=2026-06-01&to=2026-06-30").await;
+        let [_, second] = &by_cashier.as_array().unwrap()[..] else { panic!("two cashiers have sold: {by_cashier}") };
+        assert!(self.cashier.is_empty() || second["operator_name"] == self.cashier, "{by_cashier}");
 
         let customer = format!("/api/accounts/customers/{CARD}");
         shows(&self.owner, &customer, &format!("\"balance\":\"{}.00\"", self.points)).await;
@@ -186,6 +198,48 @@ fn a_duplicate_hands_over_its_stock_its_sales_and_what_a_till_sells_of_it_later(
         assert!(trade.owner.page("/receipts?item=B").await.contains("/receipts/S1/1/1"));
         let receipt = trade.owner.page("/receipts/S1/1/1").await;
         assert!(between(&receipt, "<main", "</main>").contains("Item 0"), "a receipt stays as it was printed");
+        trade.shop.close().await;
+    });
+}
+
+#[test]
+fn the_delivery_of_a_merged_item_is_corrected_and_reversed_at_its_own_cost_and_its_sale_is_returned_by_a_scan() {
+    in_system(async {
+        let mut trade = Trade::open().await;
+        let stock = trade.stock.clone();
+        let twin = r#"{"do":"item","code":"TWIN","name":"Twin","price":"10.00","vat":"10"}"#;
+        trade.shop.run(twin).await;
+        let delivery = document(StockDocumentKind::Delivery, "S1", at("08:30"), &[("TWIN", 20, "5.00")]);
+        let mut id = stock.enter("admin", delivery).await.unwrap().id;
+        let sale = "{\"do\":\"sell\",\"code\":\"TWIN\",\"quantity\":\"4\"}\n{\"do\":\"pay\",\"tender\":\"cash\",\"amount\":\"40\"}";
+        let sold = trade.shop.run(sale).await;
+        trade.shop.run(r#"{"do":"settle"}"#).await;
+        assert!(trade.merge("TWIN", "A0", "duplicate").await);
+        let holds = async |expected: &str| {
+            let others = (1..ITEMS).map(|index| format!("A{index} 100 400.00"));
+            let rows = [format!("A0 {expected}")].into_iter().chain(others).collect();
+            trade.lists("/stock?store=S1&format=json", &["item", "quantity", "value"], rows).await;
+        };
+        holds("116 480.00").await;
+        assert_eq!(stock.send_back("admin", id).await.unwrap().lines[0].item, "A0");
+
+        for (pieces, expected) in [(20, "116 480.00"), (10, "106 430.00")] {
+            let mut draft = stock.correct("admin", id).await.unwrap();
+            // The editor sends today's codes.
+            draft.lines[0].item = "A0".to_owned();
+            draft.lines[0].quantity = sandbox::books::pieces(pieces);
+            id = stock.enter("admin", draft).await.unwrap().id;
+            holds(expected).await;
+        }
+        stock.reverse("admin", id).await.unwrap();
+        holds("96 384.00").await;
+
+        trade.shop.run(r#"{"do":"settle"}"#).await;
+        let of = serde_json::from_value(sold["receipt"]["uid"].clone()).unwrap();
+        let store = trade.shop.store.clone();
+        let pick = TillCommand::PickReturn { of, data: barcode(0) };
+        let picked = trade.shop.chain().ask(&store, TillId(2), PATIENCE, pick).await.unwrap().unwrap().picked;
+        assert_eq!(picked.unwrap().len(), 1);
         trade.shop.close().await;
     });
 }

@@ -14,6 +14,7 @@ use sandbox::{PATIENCE, in_system, stock_room};
 use serde_json::json;
 
 const SOLD_ONCE: &str = "5012345678900";
+const REUSED: &str = "5012345678924";
 const ADDED: &str = "5012345678917";
 
 async fn sell(shop: &mut Shop, till: u32, barcode: &str, name: Option<&str>) -> Result<(), TillError> {
@@ -79,7 +80,7 @@ fn an_archived_item_comes_back_for_its_barcode_and_sales_for_an_amount_follow_th
         shop.run(r#"{"do":"settle"}"#).await;
         assert!(between(&owner.page("/stock?store=S1").await, "Oat bar", "</tr>").contains("Archived"));
 
-        sell(&mut shop, 2, ADDED, Some("Flapjack")).await.unwrap();
+        sell(&mut shop, 2, ADDED, Some("oat")).await.unwrap();
         sell(&mut shop, 2, SOLD_ONCE, None).await.unwrap();
         shop.run("{\"do\":\"pay\",\"tender\":\"cash\",\"amount\":\"7.00\"}\n{\"do\":\"settle\"}").await;
         shows(&owner, "/inbox", "sold an archived item").await;
@@ -101,6 +102,14 @@ fn an_archived_item_comes_back_for_its_barcode_and_sales_for_an_amount_follow_th
         assert!(owner.page("/receipts?group=Treats").await.contains("/receipts/S1/2/1"));
 
         owner.ask(Method::DELETE, "/api/v1/items/OAT").send().await.unwrap();
+        let coal = json!({ "name": "Coal", "price": "18.00", "vat": "22", "barcodes": [REUSED] });
+        owner.send_json(Method::PUT, "/api/v1/items/COAL", &coal).await;
+        owner.ask(Method::DELETE, "/api/v1/items/COAL").send().await.unwrap();
+        shop.run(r#"{"do":"settle"}"#).await;
+        sell(&mut shop, 2, REUSED, Some("Kindling")).await.unwrap();
+        shows(&owner, "/catalogue?name=kindling", REUSED).await;
+        assert!(owner.try_page("/api/v1/items/COAL").await.is_none(), "other goods have its barcode now");
+
         let file = "code,name,price,vat\nOAT,Paint,9.00,22\n";
         let report = owner.ask(Method::POST, "/api/v1/items/import").body(file).send().await.unwrap();
         let report = report.text().await.unwrap();

@@ -2,6 +2,7 @@
 
 use domain::ids::TillId;
 use sandbox::in_system;
+use sandbox::office::until_ok;
 use sandbox::process_shop::ProcessShop;
 use sandbox::program::{use_earlier, uses_format_before};
 use sandbox::terminal::{CASH, ESC};
@@ -46,6 +47,49 @@ fn a_till_sells_a_new_unit_and_a_tax_class_rightly_or_refuses_them() {
         let sold = if uses_format_before(3) { "89.90,0.00,89.90,8.17" } else { "1389.90,0.00,1389.90,235.44" };
         use_earlier(false);
         assert_eq!(shop.report(), format!("till,receipts,sales,returns,net,vat\nS1/1,1,{sold}\n"));
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_till_sells_on_while_its_item_is_recoded_merged_and_regrouped() {
+    in_system(async {
+        let shop = ProcessShop::prepare();
+        let _servers = shop.start().await;
+        let twin = json!({ "code": "TWIN", "name": "Milk", "price": "89.90", "vat": "10", "group": "Diary" });
+        shop.put("items/TWIN", &twin).await;
+        use_earlier(true);
+        let counter = shop.counter(TillId(1)).await;
+        let mut till = shop.till(&counter);
+        till.open_shift().await;
+        till.sell(1).await;
+
+        let changes = [
+            ("item-merges", json!({ "from": "MILK", "into": "M1", "kind": "new_code" })),
+            ("item-merges", json!({ "from": "M1", "into": "TWIN", "kind": "duplicate" })),
+            ("item-groups/rename", json!({ "from": "Diary", "to": "Dairy" })),
+        ];
+        for (sequence, (path, change)) in (2..).zip(changes) {
+            let answer = shop.post(path, change.to_string()).await;
+            assert!(answer.status().is_success(), "{change}: {answer:?}");
+            till.sell(sequence).await;
+        }
+        // This till knows only what the changes have left.
+        let counter = shop.counter(TillId(2)).await;
+        let mut second = shop.till(&counter);
+        second.open_shift().await;
+        second.sell(1).await;
+        shop.hq_has(5).await;
+
+        use_earlier(false);
+        for (by, name) in [("product", "TWIN"), ("group", "Dairy")] {
+            until_ok(by, async || {
+                let rows = shop.rows(&format!("sales?by={by}")).await.unwrap_or_default();
+                let is_right = matches!(&rows[..], [row] if row[by] == name && row["net"] == "449.50");
+                if is_right { Ok(()) } else { Err(format!("{rows:?}")) }
+            })
+            .await;
+        }
     });
 }
 

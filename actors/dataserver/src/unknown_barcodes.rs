@@ -8,6 +8,7 @@ use domain::ids::{ItemCode, StoreId};
 use domain::item::Item;
 use domain::item::merge::{ItemMerge, MergeKind};
 use domain::money::Money;
+use domain::search::SearchText;
 use domain::tax::TaxClassId;
 use futures_util::future::BoxFuture;
 use link::apply::DocumentHook;
@@ -138,17 +139,20 @@ pub(crate) async fn waiting(db: &dyn Executor, limit: usize) -> Result<Vec<Unkno
     Ok(waiting)
 }
 
-/// Returns the archived item that had this barcode, unless it was sold by another measure.
-async fn archived_with(db: &DatabaseConnection, barcode: &str) -> Result<Option<Item>, DbErr> {
+/// Returns the archived item that `added` is. The barcode alone does not tell, because a maker may use it again.
+async fn archived_as(db: &DatabaseConnection, added: &Item) -> Result<Option<Item>, DbErr> {
+    let barcode = &added.code.0;
     let key = barcode::key(barcode);
-    let has_it = |item: &Item| item.code.0 == barcode || item.barcodes.iter().any(|own| barcode::key(own) == key);
-    let archived = crate::pages::archive::matching(db, |item| has_it(item) && item.unit.is_piece()).await?;
+    let has_it = |item: &Item| item.code.0 == *barcode || item.barcodes.iter().any(|own| barcode::key(own) == key);
+    let words = SearchText::new(&added.name);
+    let is_same = |item: &Item| item.unit.is_piece() && item.vat == added.vat && words.matches(&item.name);
+    let archived = crate::pages::archive::matching(db, |item| has_it(item) && is_same(item)).await?;
     Ok(archived.into_iter().next().map(|archived| archived.item))
 }
 
 /// An archived item comes back in place of a duplicate, and takes over what the till has sold under the barcode.
 async fn publish(db: &DatabaseConnection, publisher: &PublisherHandle, added: &Item) -> anyhow::Result<BarcodeOutcome> {
-    let archived = archived_with(db, &added.code.0).await?.map(|item| Item { price: added.price, ..item });
+    let archived = archived_as(db, added).await?.map(|item| Item { price: added.price, ..item });
     let items = [added.clone()].into_iter().chain(archived.clone()).collect();
     let published = match publisher.put_items.ask(PutItems { items }).await? {
         Ok(published) => published,

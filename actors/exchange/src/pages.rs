@@ -159,8 +159,8 @@ async fn overview(page: ExchangePage) -> HttpResult {
     let partners = tables::partners(&page.l10n, &page.partners()).await.map_err(HttpError::internal)?;
     let live = (!partners.rows.is_empty()).then_some("partners");
     let mut actions = vec![
-        PageLink::new(page.tr("partner-add"), format!("{PARTNER}?new=true")),
         PageLink::new(page.tr("partners-set-up"), PARTNER),
+        PageLink::new(page.tr("partner-add"), format!("{PARTNER}?new=true")),
     ];
     actions.retain(|_| page.may(ConnectSystems));
     let layout = PageLayout { actions, sections: vec![section(partners, live)], ..PageLayout::default() };

@@ -81,7 +81,12 @@ impl ReceiptsState {
             None => staff.member(&receipt.operator.0, time_of(receipt)).name_or_number(),
         };
         let number = copy.as_ref().map(|copy| copy.number);
-        Ok(receipt_text::plain(&settings, &self.directory.current(), receipt, cashier, number))
+        let customer = match &receipt.customer {
+            Some(number) => program::customers::by_number(&self.reader, number).await?.record,
+            None => None,
+        };
+        let customer = customer.map(|record| record.name).unwrap_or_default();
+        Ok(receipt_text::plain(&settings, &self.directory.current(), receipt, cashier, customer, number))
     }
 }
 

@@ -9,6 +9,7 @@ use std::time::Duration;
 use db::QueryExt;
 use db::database::Database;
 use domain::customer::{Contact, CustomerRecord, new_id};
+use domain::loyalty::phone;
 use domain::sale_error::SaleError;
 use link::requests::AddCustomersRpc;
 use messages::codec::{from_body, to_body};
@@ -23,6 +24,8 @@ use crate::till::Till;
 use crate::till_state::{TillState, read_error, refused};
 use crate::upstream::ask;
 
+/// E.164 allows 15, and "00" may stand before them. More is a barcode or a card.
+const PHONE_DIGITS_MAX: usize = 17;
 /// The head office takes so many at once.
 const WAITING_MAX: usize = 500;
 /// A screen lists so many.
@@ -98,6 +101,9 @@ pub(crate) async fn known_by(till_state: &TillState, contact: &Contact) -> Resul
 
 /// Stores a new customer, and returns them with their id.
 pub(crate) async fn add(till_state: &TillState, name: &str, contact: Contact) -> Result<CustomerRecord, TillError> {
+    if contact.phones.iter().filter_map(|number| phone::digits(number)).any(|digits| digits.len() > PHONE_DIGITS_MAX) {
+        return Err(refused(SaleError::BadPhone));
+    }
     let customer = CustomerRecord::new(new_id(Uuid::now_v7()), name.trim().to_owned(), contact);
     customer.check().map_err(|invalid| {
         refused(match invalid.field.as_str() {

@@ -40,7 +40,7 @@ use crate::shift::staff::noted_grants;
 use crate::storage::store::TillChanges;
 use crate::storage::wire::{sold, sold_with_loads};
 use crate::till::Till;
-use crate::till_state::{TillState, refused};
+use crate::till_state::{TillState, read_error, refused};
 use crate::till_status::JournalRecord;
 
 /// The choice of tender that refunds a sale the way it was paid.
@@ -278,7 +278,12 @@ pub(crate) async fn pick(
 
     let unit = UnitCode::parse(data).map(|unit| unit.identity);
     let mut lines = sold(&sale(till_state, of).await?);
-    lines.retain(|line| line.code == code && line.left().is_positive());
+    let mut codes = vec![code.clone()];
+    for line in lines.iter().filter(|line| line.code != code) {
+        let of_today = till_state.catalogue.by_former_code(&line.code).await.map_err(read_error)?;
+        codes.extend(of_today.filter(|item| item.code == code).map(|_| line.code.clone()));
+    }
+    lines.retain(|line| codes.contains(&line.code) && line.left().is_positive());
     lines.retain(|line| {
         let sold_unit = line.mark.as_ref().or(line.fiscal.kept_mark.as_ref().map(|kept| &kept.identity));
         unit.is_none() || sold_unit.is_none() || sold_unit == unit.as_ref()

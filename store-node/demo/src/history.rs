@@ -9,6 +9,7 @@ use domain::ids::{ReceiptId, StoreId};
 use domain::item::Item;
 use domain::quantity::Quantity;
 use domain::rounding::line_amount;
+use domain::tax::LineTax;
 use domain::tender::TenderKind;
 use exchange::foreign;
 use messages::v1::exchange::{ForeignReceipt, ImportRecord, IntakeError, RecordFeed};
@@ -49,7 +50,7 @@ pub(super) async fn enter(chain: &Chain, stores: &[&str], product: Product, mark
     };
     let clock = hq.site().clock.clone();
     let first_day = clock.now().date_naive() - Days::new(7 * WEEKS);
-    let shelves = items.iter().map(unit_line).collect::<Result<_, _>>()?;
+    let shelves = items.iter().map(|item| unit_line(market, item)).collect::<Result<_, _>>()?;
     let random = StdRng::seed_from_u64(1);
     let opening_hours = if product == Product::Store { 7..22 } else { 12..23 };
     let mut shoppers = PastShoppers { random, shelves, market, opening_hours, first_till: 1, clock: clock.clone() };
@@ -64,7 +65,10 @@ pub(super) async fn enter(chain: &Chain, stores: &[&str], product: Product, mark
             let receipts = Vec::from_iter(days.flat_map(|day| shoppers.day(&code, day, percent)));
             let at = clock.start_of(delivery_day) - TimeDelta::hours(3);
             if let Some(supplier) = &supplier {
-                let delivery = deliveries::covering(&items, &receipts, store, supplier, at, week);
+                // Today has hardly begun, so its delivery is sized by the day before.
+                let yesterday = (week == WEEKS).then(|| shoppers.day(&code, delivery_day - Days::new(1), percent));
+                let expected = [receipts.clone(), yesterday.unwrap_or_default()].concat();
+                let delivery = deliveries::covering(&items, &expected, store, supplier, at, week);
                 let delivery = stock.enter("demo", delivery).await?;
                 if let Some(payment) = deliveries::payment(&delivery, clock.today()) {
                     stock.enter_debt("demo", supplier, payment).await?;
@@ -106,10 +110,12 @@ async fn place_order(chain: &Chain, store: StoreId) -> anyhow::Result<()> {
     placed.map(drop).map_err(|error| anyhow::anyhow!("the order was refused: {error:?}"))
 }
 
-fn unit_line(item: &Item) -> serde_json::Result<ReceiptLine> {
+fn unit_line(market: Market, item: &Item) -> serde_json::Result<ReceiptLine> {
+    let taxes = Vec::from_iter(market.only_tax_of(item).map(|tax| LineTax::new(tax.name, tax.rate)));
     serde_json::from_value(json!({
         "line": 1, "code": item.code, "name": item.name, "group": item.group, "unit": item.unit, "quantity": "1",
         "unit_price": item.price, "discount": "0", "amount": "0", "vat_rate": item.vat, "vat": "0", "voided": false,
+        "taxes": taxes,
     }))
 }
 
@@ -158,13 +164,9 @@ impl PastShoppers {
             };
             let quantity = Quantity::from_thousandths(thousandths);
             let amount = line_amount(shelf.unit_price, quantity);
-            receipt.lines.push(ReceiptLine {
-                line,
-                quantity,
-                amount,
-                vat: shelf.vat_rate.contained_in(amount),
-                ..shelf.clone()
-            });
+            let vat = shelf.vat_rate.contained_in(amount);
+            let taxes = shelf.taxes.iter().map(|tax| LineTax { amount: vat, ..tax.clone() }).collect();
+            receipt.lines.push(ReceiptLine { line, quantity, amount, vat, taxes, ..shelf.clone() });
         }
         receipt.customer =
             random.random_ratio(1, 4).then(|| customers::card(random.random_range(1..=customers::CUSTOMERS)));

@@ -124,6 +124,13 @@ impl Market {
         Some(rules)
     }
 
+    /// Returns the tax of the item's class, unless that has several.
+    pub(crate) fn only_tax_of(self, item: &Item) -> Option<Tax> {
+        let rules = self.tax_rules()?;
+        let [tax] = &rules.class(item.tax_class.as_ref()?)?.taxes[..] else { return None };
+        Some(tax.clone())
+    }
+
     /// Gives `items` the prices and the tax classes of the country. British items have their own prices.
     pub(crate) fn adapt(self, mut items: Vec<Item>) -> Vec<Item> {
         let Some((country, rules)) = self.country().zip(self.tax_rules()) else { return items };

@@ -24,7 +24,8 @@ pub(super) async fn page(page: Page<ViewSales, TradeState>) -> HttpResult {
             ..PanelRow::default()
         }
     };
-    let is_offered = |report: &&BoundReport| report.spec.name != STORE_SALES.name && report.is_open_to(&page.principal);
+    let is_offered =
+        |report: &&BoundReport| report.spec.name != STORE_SALES.name && report.is_offered(&page.site, &page.principal);
 
     let mut layout = PageLayout::default();
     for of_feature in page.site.reports.all().chunk_by(BoundReport::is_of_same_feature) {
@@ -39,7 +40,7 @@ pub(super) async fn page(page: Page<ViewSales, TradeState>) -> HttpResult {
     layout.panels.retain(|panel| !panel.rows.is_empty());
     let misdated = page.link("misdated-title", super::misdated::PATH.to_owned());
     let saved = page.link("reports-saved", "/saved-reports".to_owned());
-    layout.actions.extend(saved.into_iter().chain(misdated).map(|(label, href)| PageLink::new(label, href)));
+    layout.actions.extend(misdated.into_iter().chain(saved).map(|(label, href)| PageLink::new(label, href)));
     page.render_sheet(&page.tr("reports-menu"), reports::PATH, &layout)
 }
 

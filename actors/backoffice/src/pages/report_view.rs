@@ -96,7 +96,8 @@ impl<'a> ReportTemplate<'a> {
             l10n: &page.l10n,
             path,
             arguments,
-            stores: Some(store_choices(&page.site.directory(), codes, store.as_slice())),
+            stores: Some(store_choices(&page.site.directory(), codes, store.as_slice()))
+                .filter(|stores| stores.len() > 1),
             store: store.unwrap_or_default(),
             table,
             cut_at: (data.rows.len() > ROWS_SHOWN).then_some(ROWS_SHOWN),

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use chrono::NaiveDate;
 use db::{Executor, QueryExt};
+use domain::item::AMOUNT_CODE_PREFIX;
 use domain::item::TICKET_CODE;
 use futures_util::future::try_join_all;
 use program::staff::StaffMember;
@@ -221,6 +222,15 @@ async fn summed_in(
             sums.name = name;
         }
     });
+    let history = program::items::group_history(snapshot).await?;
+    let of_amounts = Vec::from_iter(all.extract_if(.., |code, _| code.starts_with(AMOUNT_CODE_PREFIX)));
+    for (code, mut sums) in of_amounts {
+        let group = history.current(&code[AMOUNT_CODE_PREFIX.len()..]);
+        if sums.name == code[AMOUNT_CODE_PREFIX.len()..] {
+            sums.name.clone_from(&group);
+        }
+        all.entry(format!("{AMOUNT_CODE_PREFIX}{group}")).or_default().add(sums);
+    }
     // Each ticket is named after its seat, and none of those names fits their sum.
     if let Some(tickets) = all.get_mut(TICKET_CODE) {
         tickets.name.clear();
@@ -364,7 +374,6 @@ async fn joined(
     by: &str,
 ) -> Result<BTreeMap<String, SalesSums>, DbErr> {
     let mut joined = BTreeMap::<String, SalesSums>::new();
-    let history = program::items::group_history(database).await?;
     let mut rest = items.into_iter().peekable();
     while rest.peek().is_some() {
         let part = Vec::from_iter(rest.by_ref().take(ITEMS_AT_ONCE));
@@ -374,8 +383,7 @@ async fn joined(
             let item = known.remove(&code);
             let key = match by {
                 "group" => {
-                    let of_amount =
-                        code.strip_prefix(domain::item::AMOUNT_CODE_PREFIX).map(|group| history.current(group));
+                    let of_amount = code.strip_prefix(AMOUNT_CODE_PREFIX).map(str::to_owned);
                     item.and_then(|item| item.group).or(of_amount).unwrap_or_default()
                 }
                 "brand" => item.and_then(|item| item.brand).unwrap_or_default(),

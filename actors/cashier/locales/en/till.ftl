@@ -946,6 +946,7 @@ refusal-serial-sold = receipt { $name } has sold this number: return it, or key 
 ## Mailed receipts, self-checkout and touch screens
 key-mail = mail receipt
 form-mail = Mail the last receipt
+form-mail-to = Mail the receipt
 field-mail = Email
 done-mailed = Receipt { $n } is on its way by mail
 refusal-mail-unreachable = not mailed: no line to the head office. Print a copy

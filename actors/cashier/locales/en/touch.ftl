@@ -155,6 +155,7 @@ tap-exchange = Exchange
 tap-in-cash = All in cash
 tap-as-paid = As it was paid
 refund-in-cash = Refund in cash
+refund-to-card = Refund to card
 refund-cash-note = It was not paid so, and may need a supervisor
 refund-credit-note = On a gift card, to spend at once
 refund-ways = Give it back

@@ -953,6 +953,7 @@ refusal-serial-sold = этот номер продан по чеку { $name }: 
 ## Mailed receipts, self-checkout and touch screens
 key-mail = чек на почту
 form-mail = Отправить последний чек
+form-mail-to = Отправить чек
 field-mail = Адрес почты
 done-mailed = Чек { $n } отправляется на почту
 refusal-mail-unreachable = не отправлен: нет связи с офисом. Напечатайте копию

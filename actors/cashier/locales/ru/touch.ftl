@@ -156,6 +156,7 @@ tap-exchange = Обменять
 tap-in-cash = Всё наличными
 tap-as-paid = Как было оплачено
 refund-in-cash = Вернуть наличными
+refund-to-card = Вернуть на карту
 refund-cash-note = Платили иначе: может понадобиться старший
 refund-credit-note = На подарочную карту, можно тратить сразу
 refund-ways = Как вернуть деньги

@@ -955,6 +955,7 @@ refusal-serial-sold = цей номер продано за чеком { $name }
 ## Mailed receipts, self-checkout and touch screens
 key-mail = чек на пошту
 form-mail = Надіслати останній чек
+form-mail-to = Надіслати чек
 field-mail = Адреса пошти
 done-mailed = Чек { $n } надсилається на пошту
 refusal-mail-unreachable = не надіслано: немає зв’язку з офісом. Надрукуйте копію

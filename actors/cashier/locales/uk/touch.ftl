@@ -156,6 +156,7 @@ tap-exchange = Обміняти
 tap-in-cash = Усе готівкою
 tap-as-paid = Як було сплачено
 refund-in-cash = Повернути готівкою
+refund-to-card = Повернути на картку
 refund-cash-note = Платили інакше: може знадобитися старший
 refund-credit-note = На подарункову картку, можна витрачати одразу
 refund-ways = Як повернути гроші

@@ -199,7 +199,7 @@ impl FormKind {
             FormKind::Settle { made: true } => with_lead("menu-settle-made", "lead-settle", &[REASON]),
             FormKind::Settle { made: false } => with_lead("menu-settle-not-made", "lead-settle", &[REASON]),
             FormKind::Burn => with_lead("form-points", "lead-points", &[(Amount, "field-points")]),
-            FormKind::Mail => titled("form-mail", &[(Reason, "field-mail")]),
+            FormKind::Mail => titled("form-mail-to", &[(Reason, "field-mail")]),
             FormKind::Attend(_) => with_lead("form-attend", "lead-attend", &[OPERATOR, PIN]),
             FormKind::GiftCard => untitled(&[(Code, "field-gift")]),
             FormKind::CardPin => untitled(&[PIN]),

@@ -144,7 +144,13 @@ impl Screen {
             KeyCode::Tab if dialog.name.is_some() => dialog.field = QuickAddField::Name,
             KeyCode::Enter => {
                 return match dialog.goods() {
-                    Ok(goods) => self.send_by_hand(TillCommand::SellUnknown(Box::new(goods))),
+                    Ok(goods) => {
+                        // The cashier has dealt with it, and a supervisor's sheet may come next.
+                        if self.overlay.unknown_code().is_some() {
+                            self.overlay.take_refusal();
+                        }
+                        self.send_by_hand(TillCommand::SellUnknown(Box::new(goods)))
+                    }
                     Err(code) => self.overlay.refuse(code, None),
                 };
             }

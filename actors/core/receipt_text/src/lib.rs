@@ -138,17 +138,19 @@ pub fn receipt(settings: &ReceiptText, receipt: &Receipt, paper: &PrintContext) 
     with_banners(writing::write(&template, &slip), settings, paper, is_not_fiscal.then_some("not-fiscal"))
 }
 
-/// Returns a receipt's text without logo and barcodes, for a page or a mail. `operator` and `copy` are those of
+/// Returns a receipt's text without logo and barcodes, for a page or a mail. `operator`, `customer` and `copy` are those of
 /// [`PrintContext`].
 pub fn plain(
     settings: &ReceiptText,
     directory: &Directory,
     closed: &Receipt,
     operator: String,
+    customer: String,
     copy: Option<u32>,
 ) -> Vec<String> {
     let till = TillAddress { store: closed.store.clone(), till: closed.till };
-    let paper = PrintContext { copy, operator, charset: Charset::Unicode, ..PrintContext::of_till(directory, &till) };
+    let paper =
+        PrintContext { copy, operator, customer, charset: Charset::Unicode, ..PrintContext::of_till(directory, &till) };
     let mut document = receipt(settings, closed, &paper);
     document.retain(|line| matches!(line, PrintLine::Text { .. }));
     paper.charset.to_text(&document, columns(settings))

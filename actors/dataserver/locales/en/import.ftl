@@ -26,6 +26,7 @@ import-note-shared-barcode = Barcodes or numbers shared by several items ({ $cou
 import-note-similar-code = Near-duplicate codes; a spreadsheet may have dropped leading zeros ({ $count })
 import-note-archived-code = New items would take over the stock and sales of archived items with the same code ({ $count })
 import-note-merged-code = These codes were merged into other items, and would become items of their own again ({ $count })
+import-note-archived-back = These archived items would be on sale again ({ $count })
 import-note-kept = Edited in the meantime; those edits were kept ({ $count })
 import-note-in-use = New items that have stock or were sold; they were kept ({ $count })
 import-note-skipped = Lines skipped as headings, totals, images, parent or archived products ({ $count })

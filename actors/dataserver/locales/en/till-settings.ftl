@@ -50,7 +50,8 @@ section-all = All sections
 section-store-own = This store has its own settings.
 section-store-of-chain = This store uses the settings of the chain.
 section-store-built-in = This store uses the default settings.
-section-chain-changed = The settings of the chain have been changed. They apply to all stores that have none of their own.
+section-chain-changed = These settings apply to every store that has none of its own.
+section-rare = Rarely needed
 section-chain-built-in = Stores that have no settings of their own use the defaults.
 section-use-chain = Use the chain's settings
 section-use-built-in = Use the default settings
@@ -113,7 +114,7 @@ limits-cash-movement-max = Cash in, cash out and float
 
 ## Sale rules
 section-sale = Sale rules
-section-sale-about = Parked receipts, marked goods, returns.
+section-sale-about = Parked receipts, returns, and expired goods.
 sale-parked-keep-prices = A recalled receipt keeps the prices it was parked with
 sale-returns-reprice = A partial return withholds promotions that the remaining goods do not earn
 sale-expired-goods = Goods past the expiry date in their barcode
@@ -136,7 +137,7 @@ tax-vat-rounding = VAT is rounded
 word-line = per line
 word-group = once for each tax
 word-combined = once, at the sum of the rates
-tax-default-vat = Rate of goods that are not in the catalogue, %
+tax-default-vat = Rate of unknown goods if you have no tax classes, %
 tax-device-rates = VAT rates of the fiscal devices, %
 tax-device-rates-help = One per line. Goods at other rates are refused at the scan. Empty: every rate that the device's protocol has.
 bad-tax-twice = the tax "{ $given }" is in this class twice

@@ -214,6 +214,8 @@ impl Comparison<'_> {
                 self.check.report.warn("merged-code", "", format_args!("{} {}", item.code, item.name));
             } else if draft.cell("name").is_none_or(|name| name_form(name) != name_form(&item.name)) {
                 self.check.report.warn("archived-code", "", format_args!("{} {}", item.code, item.name));
+            } else {
+                self.check.report.warn("archived-back", "", format_args!("{} {}", item.code, item.name));
             }
         }
         Ok(())

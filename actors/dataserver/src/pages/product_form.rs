@@ -78,10 +78,13 @@ fn product_fields(l10n: &Localizer, classes: &TaxClasses, stored: Option<&Produc
         field("price", FieldKind::Price),
     ];
     let of_item = items::fields(l10n, true, classes, stored.map(|matrix| &matrix.product));
-    fields.extend(of_item.into_iter().filter(|field| ["tax_class", "vat"].contains(&field.name.as_str())));
+    let mut of_tax = of_item.into_iter().filter(|field| ["tax_class", "vat"].contains(&field.name.as_str()));
+    fields.extend(of_tax.next());
     fields.push(edit::field(l10n, "item", "group", FieldKind::Text).optional().suggests(GROUP_OPTIONS));
     fields.push(edit::field(l10n, "item", "brand", FieldKind::Text).optional().suggests(BRAND_OPTIONS));
     fields.push(edit::field(l10n, "item", "tags", FieldKind::Texts).optional());
+    // A shop with tax classes seldom needs a bare rate.
+    fields.extend(of_tax.map(|rate| rate.folded(l10n.tr("section-rare"))));
     fields
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use domain::item::merge::{GoodsChange, ItemMerge, MergeKind};
 use domain::item::variant::ItemFacet;
-use domain::prices::{ItemPrices, PriceDocument};
+use domain::prices::{ItemPrices, PackPrice, PriceDocument, PriceKind, PriceRow};
 use domain::promotion::Promotion;
 use domain::validation::ValidationError;
 use link::datasets;
@@ -121,24 +121,46 @@ impl PromotionBook {
         let changed = at_tills.iter().filter_map(|promotion| following(promotion, change, PromotionCopy::AtTills));
         let rows = changed.map(|promotion| (promotion.id.to_string(), to_body(&promotion))).collect();
         datasets::put(&transaction, PROMOTIONS, rows).await?;
-        if let GoodsChange::Item(merge @ ItemMerge { kind: MergeKind::NewCode, .. }) = change {
+        if let GoodsChange::Item(merge) = change {
             self.move_prices(&transaction, merge).await?;
         }
         self.commit(transaction).await
     }
 
+    /// The item that stays keeps its retail price. It takes the prices of packs, and the kinds of price that it lacks.
     async fn move_prices(&self, transaction: &DatabaseTransaction, merge: &ItemMerge) -> Result<(), BookError> {
-        let recoded = |document: &PriceDocument| {
-            document.rows.iter().find(|row| row.item == merge.from)?;
-            let mut document = document.clone();
-            document.rows.iter_mut().for_each(|row| merge.follow(&mut row.item.0));
-            Some(document)
+        let mut stored = catalogue::prices(transaction, [merge.from.0.as_str(), merge.into.0.as_str()]).await?;
+        let own = stored.remove(&merge.into.0).unwrap_or_default();
+        let is_taken = |list: &str, kind: PriceKind, pack: Option<&PackPrice>| {
+            let of_list = if list.is_empty() { Some(&own) } else { own.lists.get(list) };
+            let has_kind = of_list.is_some_and(|prices| prices.entries.iter().any(|entry| entry.kind == kind));
+            merge.kind == MergeKind::NewCode || pack.is_some() || (kind != PriceKind::Retail && !has_kind)
         };
-        self.rewrite(transaction, recoded).await?;
-        if let Some(prices) = catalogue::prices(transaction, [merge.from.0.as_str()]).await?.remove(&merge.from.0) {
-            datasets::put(transaction, PRICES, vec![(merge.into.0.clone(), to_body(&prices))]).await?;
-            datasets::remove(transaction, PRICES, vec![merge.from.0.clone()]).await?;
+
+        let followed = |document: &PriceDocument| {
+            let mut changed = document.clone();
+            let has_twin = |row: &PriceRow| document.rows.iter().any(|it| it.item == merge.into && it.pack == row.pack);
+            let is_lost = |row: &PriceRow| !is_taken(&document.list, document.kind, row.pack.as_ref()) || has_twin(row);
+            changed.rows.retain(|row| row.item != merge.from || !is_lost(row));
+            changed.rows.iter_mut().for_each(|row| merge.follow(&mut row.item.0));
+            // A document cannot be empty.
+            Some(changed).filter(|changed| changed != document && !changed.rows.is_empty())
+        };
+        self.rewrite(transaction, followed).await?;
+
+        let Some(former) = stored.remove(&merge.from.0) else { return Ok(()) };
+        let mut joined = if merge.kind == MergeKind::NewCode { ItemPrices::default() } else { own.clone() };
+        let of_lists = former.lists.into_iter().map(|(list, prices)| (list, prices.entries));
+        for (list, mut entries) in of_lists.chain([(String::new(), former.entries)]) {
+            entries.retain(|entry| is_taken(&list, entry.kind, entry.pack.as_ref()));
+            if !entries.is_empty() {
+                joined.entries_mut(&list).append(&mut entries);
+            }
         }
+        if joined != own {
+            datasets::put(transaction, PRICES, vec![(merge.into.0.clone(), to_body(&joined))]).await?;
+        }
+        datasets::remove(transaction, PRICES, vec![merge.from.0.clone()]).await?;
         Ok(())
     }
 

@@ -3,13 +3,14 @@
 use db::QueryExt;
 use db::filter::SqlFilter;
 use domain::money::Money;
-use domain::promotion::Promotion;
+use domain::promotion::{CARD_PRICE, Promotion};
 use sea_orm::{DatabaseConnection, DbErr, FromQueryResult};
 use web::report::{
     Report, ReportArguments, ReportBuilder, ReportCell, ReportColumn, ReportFuture, ReportParameter, ReportResult,
     ReportScope, ReportSpec,
 };
 use web::rights::{ViewCatalogue, ViewSales};
+use web::texts::{Language, Localizer};
 
 use crate::book::BookRecord;
 
@@ -82,7 +83,12 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
 
     let mut report = ReportBuilder::new(&rows).text(by, |row| row.label.as_str());
     if by == "promotion" {
-        report = report.text("name", |row| row.name.as_deref().unwrap_or_default());
+        // Members' prices and price lists have no record that would name them.
+        let card_price = Localizer::new(&crate::TEXTS, Language::En).tr("card-price");
+        let is_card_price = |row: &ResultsRow| row.label == CARD_PRICE.to_string();
+        report = report.text("name", |row| {
+            if is_card_price(row) { card_price.clone() } else { row.name.clone().unwrap_or_default() }
+        });
     }
     // A receipt and its lines count for each promotion that they got, so they have a total only for a single one.
     let summed = promotion.is_some();

@@ -37,7 +37,11 @@ fn stored_sales_are_explained_and_replayed_under_other_promotions() {
     let folder = in_system(async {
         let mut shop = Shop::open().await;
         shop.run(SALES).await;
-        let ran = shop.visitor("admin").await.page("/api/v1/promotions").await;
+        let owner = shop.visitor("admin").await;
+        let mut tagged = owner.json("/api/v1/items/PASTE").await;
+        tagged["tags"] = serde_json::json!(["clearance"]);
+        owner.send_json(reqwest::Method::PUT, "/api/v1/items/PASTE", &tagged).await;
+        let ran = owner.page("/api/v1/promotions").await;
         std::fs::write(shop.folder.path().join("ran.json"), ran).expect("a file");
         shop.close().await
     });
@@ -113,4 +117,10 @@ fn stored_sales_are_explained_and_replayed_under_other_promotions() {
         exit 1
     "#]]
     .assert_eq(&replay("--to 2026-06-01 --with bad.json"));
+
+    // The item got its tag after these sales.
+    let by_tag = r#"[{"name":"Clear","goods":{"facets":[{"tag":"clearance"}]},"offer":{"off":{"percent":"50"}}}]"#;
+    std::fs::write(data.join("tag.json"), by_tag).expect("a file");
+    let trial = replay("--to 2026-06-07 --with tag.json --by item --format csv");
+    assert!(trial.contains("PASTE,Toothpaste,2,500.00,500.00,250.00,-250.00"), "{trial}");
 }

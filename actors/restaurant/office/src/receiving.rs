@@ -66,7 +66,8 @@ pub type BookLosses = Arc<dyn Fn(StoreId, Vec<OrderLoss>) -> LocalBoxFuture<'sta
 pub fn register(context: &mut NodeContext, book_losses: BookLosses) -> Registration {
     let receiver = EntryReceiver { database: context.database.clone(), book_losses };
     context.requests.route::<HandInEntriesRpc>(receiver.clone());
-    Ok(Some(Pages::new(&[], Vec::new, receiver).reports(CHAIN_REPORTS.bind(context.database.reader.clone()))))
+    let reports = CHAIN_REPORTS.bind(context.database.reader.clone()).listed_if(crate::has_restaurants);
+    Ok(Some(Pages::new(&[], Vec::new, receiver).reports(reports)))
 }
 
 #[derive(Clone)]

@@ -40,6 +40,7 @@ use web::texts::Texts;
 
 use crate::book::PurchaseBook;
 use crate::mirror_cache::MirrorCache;
+pub use crate::pages::shop_office::has_venues;
 use crate::posters::PosterCache;
 use crate::queue::BuyerQueues;
 use crate::settings::ShopSettingsBook;

@@ -16,7 +16,7 @@ use runtime::reference::ActorRef;
 use sea_orm::{DatabaseConnection, FromQueryResult, Value};
 use serde::{Deserialize, Serialize};
 use web::page::AppState;
-use web::site::Pages;
+use web::site::{Pages, Site};
 use web::texts::Texts;
 
 use super::{CHAIN_REPORTS, CHAIN_TEXTS};
@@ -141,11 +141,12 @@ pub fn register_at_store(tree: &mut Tree, reader: &DatabaseConnection, upstream:
     tree.child(sender::<HandInTicketsRpc, _>("tickets/reporting", ENTRIES_AT_STORE, reader.clone(), upstream.clone()));
 }
 
-pub fn register_at_office(context: &mut NodeContext) -> Registration {
+pub fn register_at_office(context: &mut NodeContext, has_venues: fn(&Site) -> bool) -> Registration {
     let receiver = VenueReceiver { database: context.database.clone() };
     context.requests.route_spawned::<HandInTicketsRpc>(receiver.clone());
     context.requests.route_spawned::<HandInSessionsRpc>(receiver.clone());
-    Ok(Some(Pages::new(&[], Vec::new, receiver).reports(CHAIN_REPORTS.bind(context.database.reader.clone()))))
+    let reports = CHAIN_REPORTS.bind(context.database.reader.clone()).listed_if(has_venues);
+    Ok(Some(Pages::new(&[], Vec::new, receiver).reports(reports)))
 }
 
 #[derive(Clone)]

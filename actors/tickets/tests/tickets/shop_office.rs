@@ -316,7 +316,9 @@ fn a_buyer_is_one_customer_for_all_their_orders_and_is_erased_from_both_nodes() 
         let owner = &online.owner;
         let session = online.on_sale(RED, 120).await;
         let mut ids = Vec::new();
-        for (seat, email) in (0..).zip(["quill@example.com", "Quill@example.com", "inkwell@example.com"]) {
+        for (seat, email) in
+            [0, 1, 4].into_iter().zip(["quill@example.com", "Quill@example.com", "inkwell@example.com"])
+        {
             let order = online.buyer(email).buy(session, &[seat]).await;
             ids.push(online.purchase_when(order, "its customer", |it| !it.customer.is_empty()).await.customer);
             until("the account", async || owner.try_page(&format!("/api/accounts/customers/{}", ids[0])).await).await;
@@ -326,7 +328,7 @@ fn a_buyer_is_one_customer_for_all_their_orders_and_is_erased_from_both_nodes() 
         let page = format!("/accounts/{}", owner.json(&customer).await["owner"]);
         assert!(owner.page(&page).await.contains(ORDER));
         let copy = owner.json(&format!("{customer}/personal-data")).await;
-        assert_eq!(copy["records"][0]["elsewhere"]["ticket_orders"][1]["number"], 1);
+        assert_eq!(copy["records"][0]["elsewhere"]["ticket_orders"].as_array().map(Vec::len), Some(2));
 
         owner.submit(&page, &[("do", "erase")]).await;
         owner.submit("/online-sales/orders/S1/3", &[("do", "erase")]).await;

@@ -45,6 +45,10 @@ fn a_cinema_becomes_a_cafe_with_its_own_dish_across_a_restart() {
         let items = owner.page("/setup/items").await;
         assert!(items.contains("Scone") && !items.contains("Popcorn"), "{items}");
         finish(&owner).await;
+        let with_spare = [taxes("20"), vec![("class-2-id", "spare"), ("class-2-name", "Spare")]].concat();
+        owner.post("/settings/taxes", &with_spare).await.expect("saved");
+        let refusal = owner.post("/settings/taxes", &taxes("20")).await.expect_err("a check may have the class");
+        assert!(refusal.contains("“Spare” cannot be removed") && refusal.contains("Archive it instead"));
 
         till.open_shift_to(PIN, " ORDER").await;
         till.shows("1 2 3").await;

@@ -250,7 +250,7 @@ fn receipt_rows(receipt: &Receipt, texts: &ScreenTexts) -> Vec<DialogRow> {
         rows.push(sum(texts, "change", receipt.change));
     }
 
-    if let Some(customer) = &receipt.customer {
+    if let Some(customer) = receipt.customer.as_ref().filter(|number| !domain::customer::is_id(number)) {
         rows.push(DialogRow::Sum { left: texts.tr("customer"), right: masked(customer) });
     }
     if let Some(fiscal) = &receipt.fiscal {

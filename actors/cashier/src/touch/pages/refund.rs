@@ -153,6 +153,7 @@ pub(super) fn side(source: &PageSource<'_>, dialog: &ReturnDialog, message: Opti
     let (withheld, parts): (Vec<_>, Vec<_>) =
         dialog.refund.iter().flatten().partition(|part| part.tender == TenderKind::Points);
     let is_cash = parts.iter().all(|part| part.tender == TenderKind::Cash);
+    let is_card = !is_cash && parts.iter().all(|part| part.tender == TenderKind::Card);
     let ways = ways(&parts);
     let chosen = Some(dialog.way).filter(|way| ways.contains(way)).unwrap_or_default();
     let paid =
@@ -167,6 +168,7 @@ pub(super) fn side(source: &PageSource<'_>, dialog: &ReturnDialog, message: Opti
     };
     let (label, key) = match chosen {
         RefundWay::StoreCredit => ("tap-store-credit", "F5"),
+        RefundWay::AsPaid if is_card => ("refund-to-card", "F2"),
         RefundWay::AsPaid if !is_cash => ("tap-refund", "F2"),
         _ => ("refund-in-cash", "+"),
     };

@@ -8,6 +8,7 @@ use super::{Report, ReportArguments, ReportError, ReportFuture, ReportResult, Re
 use crate::authentication::Principal;
 use crate::http_error::HttpError;
 use crate::route_scope::{RouteScope, StoreOrigin};
+use crate::site::Site;
 use crate::texts::{Language, Localizer, Texts};
 
 /// A report's name is also that of its sheet in a workbook, and Excel takes no longer one.
@@ -47,6 +48,7 @@ impl<Db: Send + Sync> ReportSet<Db> {
                 texts: self.texts,
                 store: None,
                 origin: None,
+                is_listed: |_| true,
                 run,
             }
         };
@@ -70,6 +72,7 @@ pub struct BoundReport {
     /// The code of the store whose server holds the database.
     store: Option<String>,
     origin: Option<StoreOrigin>,
+    is_listed: fn(&Site) -> bool,
     run: RunReport,
 }
 
@@ -103,6 +106,11 @@ impl BoundReport {
     pub fn is_open_to(&self, principal: &Principal) -> bool {
         let reach = RouteScope::of(self.spec.scope == ReportScope::AllowedStores, self.origin.as_ref());
         self.spec.rights.iter().all(|right| principal.may(*right)) && reach.admits(&principal.stores)
+    }
+
+    /// Whether lists and the search show the report to this visitor.
+    pub fn is_offered(&self, site: &Site, principal: &Principal) -> bool {
+        self.is_open_to(principal) && (self.is_listed)(site)
     }
 
     /// Refuses a visitor who may not read the report.
@@ -180,6 +188,15 @@ impl ReportRegistry {
                     table.await
                 })
             });
+        }
+        self
+    }
+
+    /// Hides the reports from a business that has no use for them. They stay reachable.
+    #[must_use]
+    pub fn listed_if(mut self, is_listed: fn(&Site) -> bool) -> ReportRegistry {
+        for report in &mut self.reports {
+            report.is_listed = is_listed;
         }
         self
     }

@@ -60,7 +60,8 @@ fn matching_pages(page: &ShellPage, text: &SearchText) -> Panel {
         ..PanelRow::default()
     });
     let has_reports = page.leads_to("/reports/{name}");
-    let reports = page.site.reports.all().iter().filter(|report| has_reports && report.is_open_to(&page.principal));
+    let reports =
+        page.site.reports.all().iter().filter(|report| has_reports && report.is_offered(&page.site, &page.principal));
     let reports = reports.map(|report| PanelRow {
         icon: "pulse",
         title: report.full_title(page.l10n.language()),

@@ -54,15 +54,15 @@ pub fn fields(l10n: &Localizer, section: &str) -> Vec<Field> {
         ],
         "sale" => vec![
             field("parked_keep_prices", FieldKind::Flag),
-            field("marks_unchecked_hours_max", FieldKind::Whole),
             field("return_days_max", FieldKind::Whole),
             field("returns_reprice", FieldKind::Flag),
             field("expired_goods", one_of(&["refuse", "ask_supervisor", "sell"])),
+            field("marks_unchecked_hours_max", FieldKind::Whole).folded(l10n.tr("section-rare")),
         ],
         "tax" => vec![
             field("price_vat", one_of(&["included", "added"])),
             field("vat_rounding", one_of(&["line", "group", "combined"])),
-            field("default_vat", FieldKind::TaxRate).read_by(read_rate),
+            field("default_vat", FieldKind::TaxRate).read_by(read_rate).folded(l10n.tr("section-rare")),
             field("device_rates", FieldKind::Texts).optional().read_by(read_rate),
         ],
         "quick_keys" => vec![

@@ -93,7 +93,7 @@ fn recorded_venues(site: &Site) -> BTreeSet<String> {
     venues.map(|store| store.code.to_string()).collect()
 }
 
-fn has_venues(site: &Site) -> bool {
+pub fn has_venues(site: &Site) -> bool {
     site.app_state::<ProgrammeBook>().is_some_and(|book| book.venue_count() > 0) || !recorded_venues(site).is_empty()
 }
 
