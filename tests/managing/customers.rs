@@ -195,6 +195,9 @@ fn customers_on_a_price_list_pay_its_prices_at_a_till_that_is_cut_off_and_on_ord
         owner.send_json(Method::PUT, "/api/v1/items/CHOC", &dearer).await;
         owner.send_json(Method::POST, "/api/v1/item-merges", &merge).await;
         shows(&owner, "/price-documents/2", "Chocolate").await;
+        assert!(
+            between(&owner.page("/catalogue/items/CHOC").await, "Price list “Trade”", "</section>").contains("300.00")
+        );
         shop.run(
             r#"{"do":"settle"}
 {"do":"sell","code":"CHOC"}

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use domain::item::Item;
-use domain::prices::PriceDocument;
+use domain::prices::{ItemPrices, PriceDocument, PriceKind, PriceQuery};
 use domain::promotion::{BasketLine, LineFacts, Promotion, PromotionGoods};
 use domain::quantity::Quantity;
 use domain::search::SearchText;
@@ -90,10 +90,32 @@ async fn price_sources(page: &PanelPage, topic: &ItemTopic) -> Result<Panel, Htt
             ..PanelRow::default()
         });
     }
+    panel.rows.extend(list_prices(page, topic).await?);
     if topic.prices.len() > PANEL_ROWS_MAX {
         panel.footnote = page.tr("price-more");
     }
     Ok(panel)
+}
+
+/// Lists what each price list charges now in the chosen store, or else in the whole chain.
+async fn list_prices(page: &PanelPage, topic: &ItemTopic) -> Result<Vec<PanelRow>, HttpError> {
+    let reader = &page.database.reader;
+    let code = topic.item.code.0.as_str();
+    let prices = catalogue::prices(reader, [code]).await.map_err(HttpError::internal)?.remove(code).unwrap_or_default();
+    let groups = page.groups().await.map_err(HttpError::internal)?;
+    let places = Vec::from_iter(topic.stores.0.iter().take(1).flat_map(|store| groups.places(store)));
+    let query = PriceQuery { places: &places, at: page.visited_at(), version: u64::MAX };
+    let directory = page.directory();
+    let row = |(list, prices): (&String, &ItemPrices)| {
+        let entry = prices.entry_in_force(query, query.at.naive_local(), PriceKind::Member)?;
+        Some(PanelRow {
+            title: page.l10n.tr_with("prices-of-list", [("name", directory.price_list_in_use(list)?.into())]),
+            href: format!("{PRICES}/{}", entry.document),
+            value: page.amount(entry.price),
+            ..PanelRow::default()
+        })
+    };
+    Ok(prices.lists.iter().filter_map(row).collect())
 }
 
 async fn price_row(page: &PanelPage, in_force: &PriceInForce) -> Result<PanelRow, HttpError> {
