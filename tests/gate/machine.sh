@@ -21,7 +21,6 @@ programs=(
     "xmllint libxml2-utils"
     "promtool prometheus"
     "hledger hledger"
-    "npm npm"
 )
 
 # Only root can make the hosts of tests/hosts.

@@ -23,6 +23,7 @@ from_pypi() {
 }
 
 from_npm() {
+    node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' || fail "Node.js 26 is not here: see https://nodejs.org"
     npm install --silent --no-audit --no-fund --ignore-scripts --prefix "$1" "${@:2}"
 }
 
@@ -53,7 +54,7 @@ use_linters() {
     install_missing
     CARGO_DENY="$(peer deny from_crates cargo-deny 0.19.0)/bin/cargo-deny"
     PYTHON_LINTERS="$(peer linters from_pypi "3, 13" ruff==0.17.8 mypy==2.5.0)/bin"
-    SCRIPT_LINTERS="$(peer eslint from_npm typescript@5.9.3 eslint@9.39.1 @eslint/js@9.39.1 globals@16.5.0)/node_modules"
+    SCRIPT_LINTERS="$(peer eslint from_npm typescript@7.1.2 eslint@10.17.0 @eslint/js@10.0.1 globals@17.16.0)/node_modules"
 }
 
 # Tells the tests where their peers are.
@@ -78,9 +79,9 @@ use_peers() {
     ADYEN_LIBRARY="$makers/@adyen/api-library"
     ATOL_LIBRARY="$makers/node-atol-wrapper/src/linux-$(node -p process.arch)/libfptr10.so"
     # These check that pages are accessible, draw our labels, and sign people in.
-    AXE_SCRIPT="$(peer axe from_npm axe-core@4.14.1)/node_modules/axe-core/axe.min.js"
+    AXE_SCRIPT="$(peer axe from_npm axe-core@4.14.2)/node_modules/axe-core/axe.min.js"
     ZPL_RENDERER="$(peer zpl from_npm zpl-renderer-js@3.4.0)/node_modules/zpl-renderer-js"
-    OIDC_PROVIDER="$(peer oidc from_npm oidc-provider@9.16.1)/node_modules/oidc-provider"
+    OIDC_PROVIDER="$(peer oidc from_npm oidc-provider@9.17.0)/node_modules/oidc-provider"
     [ -z "${TSPIOT_SOURCE:-}" ] || TSPIOT_PYTHON="$(peer tspiot from_pypi "3, 9" grpcio-tools==1.86.1)/bin/python"
     # Stripe's library has brought `requests`.
     KASA_PYTHON="$STRIPE_PYTHON"

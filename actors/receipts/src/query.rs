@@ -151,7 +151,7 @@ async fn cashier_tenures(db: &DatabaseConnection, typed: &str) -> Result<Cashier
     let listed = typed.strip_suffix(')').and_then(|rest| rest.rsplit_once('('));
     let listed = listed.filter(|(_, number)| number.parse::<u64>().is_ok());
     let is_number = typed.bytes().all(|byte| byte.is_ascii_digit());
-    let name = Some(SearchText::new(listed.map_or(typed, |(name, _)| name))).filter(|_| !is_number);
+    let name = (!is_number).then(|| SearchText::new(listed.map_or(typed, |(name, _)| name)));
     let mut numbers = vec![typed.to_owned()];
     scan(db, FORMER_OPERATORS, |number, _: Vec<FormerOperator>| numbers.push(number)).await?;
     if let Some(name) = &name {

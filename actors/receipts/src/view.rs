@@ -218,7 +218,7 @@ fn facts(l10n: &Localizer, directory: &Directory, loaded: &LoadedReceipt, staff:
     let till = TillAddress { store: receipt.store.clone(), till: receipt.till };
     let facts = [
         ("at", Some(format!("{} {}", l10n.day(receipt.at.date_naive()), receipt.at.format("%H:%M:%S")))),
-        ("day", Some(l10n.day(loaded.day)).filter(|_| loaded.day != receipt.at.date_naive())),
+        ("day", (loaded.day != receipt.at.date_naive()).then(|| l10n.day(loaded.day))),
         ("store", Some(directory.store_name(receipt.store.as_str()).to_owned())),
         ("till", directory.till_name(&till).map(str::to_owned)),
         ("total", Some(l10n.amount(receipt.total.into(), directory.currency()))),

@@ -62,7 +62,7 @@ impl ProgramDialect {
         let amount = Money::from_minor(amount);
         let receipt = if of.is_empty() { None } else { Some(report::receipt_of(&of)?) };
         let is_valid = currency == self.currency && amount.is_positive() && amount <= CHARGE_MAX;
-        let amount = Some(amount).filter(|_| operation != TerminalOperation::Reverse);
+        let amount = (operation != TerminalOperation::Reverse).then_some(amount);
         is_valid.then_some(BankRequest { operation, amount, receipt })
     }
 }

@@ -21,6 +21,7 @@ static PUBLIC_CONFIG: LazyLock<Result<Arc<ClientConfig>, rustls::Error>> = LazyL
     Ok(Arc::new(builder.with_root_certificates(roots).with_no_client_auth()))
 });
 
+#[expect(deprecated, reason = "the provider with post-quantum keys needs cmake and minutes to build")]
 fn provider() -> Arc<CryptoProvider> {
     Arc::new(rustls::crypto::ring::default_provider())
 }

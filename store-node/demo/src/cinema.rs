@@ -122,7 +122,7 @@ impl Cinema {
 
 /// Some guests come too early, and every tenth hands the ticket back over the barrier.
 async fn admit(gate: BoxOfficeHandle, foyer: Rc<RefCell<Foyer>>) {
-    for guest in 0_u64.. {
+    for guest in 0..u64::MAX {
         sleep(Duration::from_millis(400)).await;
         let Some(code) = foyer.borrow_mut().queue.pop_front() else { continue };
         let scans = if guest % 10 == 0 { 2 } else { 1 };
@@ -163,7 +163,7 @@ impl Cashier {
             return;
         };
         let float = self.market.money(FLOAT);
-        for served in 0_u64.. {
+        for served in 0..u64::MAX {
             // The demonstration keeps its data, so it may find a receipt or a shift of another day.
             self.ask_till(TillCommand::Cancel).await;
             let view = self.node.views.borrow().clone();

@@ -48,6 +48,7 @@ pub async fn eventually<T>(
 /// Starts a client for plain HTTP. A client without a TLS configuration panics, because no process installs a default
 /// provider of cryptography.
 pub fn http_client_builder() -> ClientBuilder {
+    #[expect(deprecated, reason = "the product uses this provider")]
     let tls = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
         .with_safe_default_protocol_versions()
         .expect("ring supports the default versions")

@@ -65,7 +65,7 @@ fn scan(file: &File, chosen: Option<&'static Encoding>) -> Result<FileScan, Vali
             return Ok(FileScan { encoding: known.unwrap_or_else(|| sample.encoding()), has_long_line });
         }
         sample.add(chunk);
-        has_long_line |= chunk.chunks_exact(COLUMNS_MAX / 2).any(|part| !part.iter().any(is_line_end));
+        has_long_line |= chunk.as_chunks::<{ COLUMNS_MAX / 2 }>().0.iter().any(|part| !part.iter().any(is_line_end));
         line_bytes += chunk.iter().position(is_line_end).unwrap_or(length);
         require!(line_bytes <= ROW_BYTES_MAX, "", "bad-sheet-line-length", max = ROW_BYTES_MAX >> 20);
         line_bytes = chunk.iter().rev().position(is_line_end).unwrap_or(line_bytes);

@@ -118,8 +118,7 @@ async fn https_delivers_only_to_a_trusted_server() {
         let (office, listener) = calling("to", "https", settings).await;
         for (own, is_trusted) in [(&make(), false), (&trusted, true)] {
             let key = PrivateKeyDer::Pkcs8(own.signing_key.serialize_der().into());
-            let config =
-                rustls::ServerConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()));
+            let config = rustls::ServerConfig::builder_with_provider(link::transport::tls::crypto_provider());
             let config = config.with_safe_default_protocol_versions().expect("TLS").with_no_client_auth();
             let tls =
                 TlsAcceptor::from(Arc::new(config.with_single_cert(vec![own.cert.der().clone()], key).expect("a key")));

@@ -91,8 +91,8 @@ pub(crate) fn logs_can_be_read() {
     let mut world = World::new(Plan::new(Work::All), 25, false);
     world.run_to(2 * HOUR_MS);
     let mut changed = 0;
-    for shop in 0..world.shops.len() {
-        let Some(machine) = world.shops[shop].machine() else { continue };
+    for shop in &mut world.shops {
+        let Some(machine) = shop.machine() else { continue };
         changed += machine.documents().filter(|entry| says_the_same::<StoreDocument>(&entry.body)).count();
         changed += machine.root_notices().filter(|entry| says_the_same::<RootNotice>(&entry.body)).count();
     }

@@ -101,7 +101,7 @@ fn every_choice_is_named_on_a_ticket_in_every_set_up_of_two_questions() {
     for station in [None, Some("-"), Some("grill")] {
         for (least, choice) in &questions {
             let printed = tickets(station, &[(*least, one((*choice).clone())), (1, one(item("Pie")))]);
-            let dish = Some("Ribs").filter(|_| station != Some("-"));
+            let dish = (station != Some("-")).then_some("Ribs");
             for name in [choice["name"].as_str().unwrap(), "Pie"].into_iter().chain(dish) {
                 assert!(printed.contains(name), "{name} is not in \"{printed}\": {station:?}, {least}, {choice}");
             }

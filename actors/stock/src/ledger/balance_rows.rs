@@ -48,7 +48,7 @@ const INLINE_BODY_BYTES: usize = 111;
 
 /// A posting goes on from this. Decoded, it would take five times the memory.
 pub(super) struct EncodedBalance {
-    body: SmallVec<[u8; INLINE_BODY_BYTES]>,
+    body: SmallVec<u8, INLINE_BODY_BYTES>,
     pub(super) recent_sales: SalesPack,
     pub(super) last_sales: LastSales,
 }
@@ -135,7 +135,7 @@ impl BalanceWrites {
         let StockMovement { store, item, .. } = movement;
         let BalanceColumns { quantity, value, expires, last_sales } = change.after;
         let body = to_body(&PositionalBalance(balance));
-        let encoded = EncodedBalance { body: SmallVec::from_slice(&body), recent_sales, last_sales };
+        let encoded = EncodedBalance { body: SmallVec::from(&body[..]), recent_sales, last_sales };
         if change.is_further_sale() {
             let StockValue { average, fifo } = change.value();
             let rows = self.further_sales.text(store).text(item);

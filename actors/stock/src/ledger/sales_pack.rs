@@ -138,8 +138,7 @@ impl SalesPack {
     }
 
     pub(super) fn push(&mut self, sale: PlainSale<'_>) {
-        let bytes = postcard::to_extend(&PackedSale::new(sale), std::mem::take(&mut self.0));
-        self.0 = bytes.expect("numbers and a text can always be written");
+        postcard::to_extend(&PackedSale::new(sale), &mut self.0).expect("numbers and a text can always be written");
     }
 
     /// Fails if the pack is damaged.

@@ -26,7 +26,7 @@ impl Devices {
         };
 
         let amount = line.amount.unwrap_or_else(|| line_amount(line.price, line.quantity));
-        let unit_price = Some(amount).filter(|_| !line.traits.fiscal.is_part_of_unit);
+        let unit_price = (!line.traits.fiscal.is_part_of_unit).then_some(amount);
         status.check_sale(unit_price, till_state.store_time(till_state.now())).map_err(refused)?;
         mark.permit = Some(Box::new(permit));
         if let Some(price) = unit_price.filter(|_| status.limits_price()) {

@@ -170,7 +170,7 @@ fn cas_cl5000_survives_any_bytes() {
     use cas_cl5000::record;
     let mut data = Vec::new();
     record::put_article(&article(), &mut data);
-    let frames: Vec<Vec<u8>> = [([b'W', b'L'], data), (*b"GL", vec![1, 2, 3, 4]), (*b"NL", vec![1, 2, 3, 4, 98])]
+    let frames: Vec<Vec<u8>> = [(*b"WL", data), (*b"GL", vec![1, 2, 3, 4]), (*b"NL", vec![1, 2, 3, 4, 98])]
         .iter()
         .map(|(operation, data)| {
             let mut frame = Vec::new();

@@ -170,7 +170,7 @@ async fn money_moves_once_wherever_the_line_breaks() {
             // The step is shorter than any message that matters.
             for bytes in (0..).step_by(if bench.protocol.name == "zvt" { 3 } else { 29 }) {
                 let previous = bench.approve(&sale(500)).await;
-                let of = Some(previous.proof.reference).filter(|_| operation != TerminalOperation::Sale);
+                let of = (operation != TerminalOperation::Sale).then_some(previous.proof.reference);
                 let request = TerminalRequest { operation, of, ..sale(500) };
                 let mark = bench.mark().await;
                 let before = bench.terminal.charges().len();

@@ -42,6 +42,7 @@ fn signed_by(authority: &CertifiedIssuer<'static, KeyPair>, params: &Certificate
 
 /// Returns whether a port opens to this server and carries its greeting.
 async fn is_trusted(server: &Identity, option: Option<String>) -> bool {
+    #[expect(deprecated, reason = "the product uses this provider")]
     let provider = Arc::new(rustls::crypto::ring::default_provider());
     let key = provider.key_provider.load_private_key(PrivateKeyDer::Pkcs8(server.key.serialize_der().into())).unwrap();
     let resolver = SingleCertAndKey::from(CertifiedKey::new(vec![server.certificate.der().clone()], key));

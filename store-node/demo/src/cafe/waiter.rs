@@ -63,7 +63,7 @@ pub fn modifiers(menu: &Menu, groups: &[String], random: &mut StdRng) -> Vec<Cho
 impl Waiter {
     async fn keep_serving(&self, table: u32, footfall: Footfall) {
         let mut random = StdRng::seed_from_u64(table.into());
-        for round in 0_u64.. {
+        for round in 0..u64::MAX {
             self.pause(&mut random, footfall.pause_ms(20_000, round * u64::from(TABLES_EACH))).await;
             self.serve(&mut random, table).await;
         }

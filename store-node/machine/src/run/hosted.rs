@@ -38,7 +38,7 @@ impl HostedTills {
         site: Option<TouchSite>,
         server: Option<&ServerNode>,
     ) -> Infallible {
-        let Some(site) = site.filter(|_| settings.hosts_tills()) else { return std::future::pending().await };
+        let Some(site) = site.filter(|_| settings.hosts_tills()) else { std::future::pending::<!>().await };
         let unchanging = watch::Sender::default();
         let mut directory = server.map_or_else(|| unchanging.subscribe(), |server| server.directory.clone());
         let own = settings.own_till().map(|own| own.number);

@@ -6,7 +6,7 @@
 use std::ffi::{c_int, c_void};
 use std::sync::OnceLock;
 
-use libmimalloc_sys::{mi_free, mi_is_in_heap_region, mi_malloc, mi_realloc, mi_usable_size};
+use libmimalloc_sys::{mi_any_heap_contains, mi_free, mi_malloc, mi_realloc, mi_usable_size};
 use libsqlite3_sys::{SQLITE_CONFIG_GETMALLOC, SQLITE_CONFIG_MALLOC, sqlite3_config, sqlite3_mem_methods};
 
 const SMALL_BYTES_MAX: c_int = 128;
@@ -66,13 +66,13 @@ unsafe extern "C" fn allocate(bytes: c_int) -> *mut c_void {
 
 unsafe extern "C" fn free(block: *mut c_void) {
     // SAFETY: SQLite passes only live blocks, and each goes to the allocator that it came from.
-    unsafe { if mi_is_in_heap_region(block) { mi_free(block) } else { (system().free)(block) } }
+    unsafe { if mi_any_heap_contains(block) { mi_free(block) } else { (system().free)(block) } }
 }
 
 unsafe extern "C" fn reallocate(block: *mut c_void, bytes: c_int) -> *mut c_void {
     // SAFETY: The same holds as in `free`.
     unsafe {
-        if mi_is_in_heap_region(block) {
+        if mi_any_heap_contains(block) {
             mi_realloc(block, bytes.unsigned_abs() as usize)
         } else {
             (system().reallocate)(block, bytes)
@@ -83,7 +83,7 @@ unsafe extern "C" fn reallocate(block: *mut c_void, bytes: c_int) -> *mut c_void
 unsafe extern "C" fn size(block: *mut c_void) -> c_int {
     // SAFETY: The same holds as in `free`.
     unsafe {
-        if mi_is_in_heap_region(block) {
+        if mi_any_heap_contains(block) {
             c_int::try_from(mi_usable_size(block)).unwrap_or(c_int::MAX)
         } else {
             (system().size)(block)

@@ -85,7 +85,7 @@ pub(crate) fn input(step: &Step, receipt: &OpenReceipt, rounding: Option<CashRou
             let mut new = goods(step);
             new.source = LineSource::OpenPrice;
             new.traits.no_discount = step.percent.is_multiple_of(2);
-            new.traits.mark = Some(mark(&step.line.to_string())).filter(|_| step.percent < 70);
+            new.traits.mark = (step.percent < 70).then(|| mark(&step.line.to_string()));
             ReceiptInput::Add(vec![new])
         }
         4 => {
@@ -95,7 +95,7 @@ pub(crate) fn input(step: &Step, receipt: &OpenReceipt, rounding: Option<CashRou
             ReceiptInput::Add(vec![goods(step), deposit])
         }
         5 => ReceiptInput::ChangeQuantity { line: step.line, quantity },
-        6 => ReceiptInput::Void { line: step.line, quantity: Some(quantity).filter(|_| step.percent < 100) },
+        6 => ReceiptInput::Void { line: step.line, quantity: (step.percent < 100).then_some(quantity) },
         7 | 8 => discount(DiscountBy::Percent { hundredths: step.percent * 100 + step.line }),
         9 => discount(DiscountBy::Amount(sum)),
         10 => discount(DiscountBy::Amount(part(receipt.discountable(of(step.line)), step.percent))),
@@ -142,8 +142,12 @@ pub(crate) fn input(step: &Step, receipt: &OpenReceipt, rounding: Option<CashRou
         27 => cash(receipt.due_in_cash(rounding)),
         28 => ReceiptInput::Fiscalise(FiscalBaseline { device: "fn".to_owned(), last_document: 17 }),
         29 => ReceiptInput::Fiscalised {
-            sign: Some(FiscalProof { device: "fn".to_owned(), number: 18, sign: "1".to_owned(), url: None })
-                .filter(|_| step.percent < 100),
+            sign: (step.percent < 100).then(|| FiscalProof {
+                device: "fn".to_owned(),
+                number: 18,
+                sign: "1".to_owned(),
+                url: None,
+            }),
         },
         30 => ReceiptInput::Close { at: at() },
         31 => anew(receipt, account_asked(Wallet::Points, part(receipt.total(), step.percent), true)),

@@ -20,6 +20,12 @@ use crate::trust::certificate::{self, CertificateUsage};
 /// The server name (SNI) that nodes send.
 pub(super) const SERVER_NAME: &str = "link.openstore.internal";
 
+/// Returns the ciphers of all TLS that a node speaks.
+#[expect(deprecated, reason = "the provider with post-quantum keys needs cmake and minutes to build")]
+pub fn crypto_provider() -> Arc<CryptoProvider> {
+    Arc::new(ring::default_provider())
+}
+
 /// Which authority a listener must be certified by.
 #[derive(Clone, Debug)]
 pub(crate) enum AuthorityPin {
@@ -32,7 +38,7 @@ pub(crate) enum AuthorityPin {
 
 /// The TLS server configuration of the node that owns `gate`.
 pub fn server(gate: &LinkGate, browsers: Arc<BrowserCertificate>) -> Result<ServerConfig, TrustError> {
-    let provider = Arc::new(ring::default_provider());
+    let provider = crypto_provider();
     let (chain, key) = gate.authority().listener(gate.me())?;
     let links = Arc::new(CertifiedKey::from_der(chain, key, &provider)?);
     let config = ServerConfig::builder_with_provider(provider)
@@ -44,7 +50,7 @@ pub fn server(gate: &LinkGate, browsers: Arc<BrowserCertificate>) -> Result<Serv
 
 /// The TLS server configuration of a port that only browsers use.
 pub fn browser_server(browsers: Arc<BrowserCertificate>) -> Result<ServerConfig, TrustError> {
-    let config = ServerConfig::builder_with_provider(Arc::new(ring::default_provider()))
+    let config = ServerConfig::builder_with_provider(crypto_provider())
         .with_protocol_versions(&[&version::TLS13, &version::TLS12])?
         .with_no_client_auth()
         .with_cert_resolver(browsers);
@@ -70,7 +76,7 @@ impl ResolvesServerCert for ServerNameResolver {
 }
 
 pub(super) fn client(pin: AuthorityPin) -> Result<ClientConfig, Error> {
-    let provider = Arc::new(ring::default_provider());
+    let provider = crypto_provider();
     let pinned = PinnedVerifier { pin, provider: provider.clone() };
     let config = ClientConfig::builder_with_provider(provider)
         .with_protocol_versions(&[&version::TLS13])?

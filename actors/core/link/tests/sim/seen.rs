@@ -166,7 +166,7 @@ impl Seen {
 impl Inside {
     fn note(&mut self, line: String) {
         let line = format!("{:>8.3} {line}", self.began.elapsed().as_secs_f64());
-        for byte in line.bytes().chain([b'\n']) {
+        for byte in line.bytes().chain(*b"\n") {
             self.hash = (self.hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01B3);
         }
         if self.lines.len() == self.kept_max {

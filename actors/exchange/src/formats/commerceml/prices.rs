@@ -54,7 +54,8 @@ fn type_id(price: &Element) -> &str {
 /// How many base units the price is for; `None` if it holds only from a minimum quantity on.
 fn units_of(price: &Element) -> anyhow::Result<Option<Decimal>> {
     let is_bulk = number_at(price, "МинКоличество")?.is_some_and(|least| least > Decimal::ONE);
-    Ok(Some(number_at(price, "Коэффициент")?.unwrap_or(Decimal::ONE)).filter(|_| !is_bulk))
+    let factor = number_at(price, "Коэффициент")?.unwrap_or(Decimal::ONE);
+    Ok((!is_bulk).then_some(factor))
 }
 
 impl<'a> PriceChooser<'a> {

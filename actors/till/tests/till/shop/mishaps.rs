@@ -57,7 +57,7 @@ impl Tap {
                 read = driver.read(&mut request) => {
                     let count = read.ok().filter(|count| *count > 0)?;
                     let count_down = |left: usize| left.checked_sub(1);
-                    let is_spoiled = self.countdown.fetch_update(Ordering::SeqCst, Ordering::SeqCst, count_down) == Ok(1);
+                    let is_spoiled = self.countdown.try_update(Ordering::SeqCst, Ordering::SeqCst, count_down) == Ok(1);
                     if !is_spoiled || self.mishap != Mishap::LostRequest {
                         device.write_all(&request[..count]).await.ok()?;
                     }

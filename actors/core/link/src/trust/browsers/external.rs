@@ -3,13 +3,13 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use rustls::crypto::ring;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::sign::CertifiedKey;
 use sha2::{Digest, Sha256};
 
 use super::CertificateFiles;
+use crate::transport::tls::crypto_provider;
 use crate::trust::TrustError;
 
 pub(super) struct ExternalCertificate {
@@ -64,7 +64,7 @@ impl PemTexts {
         let chain = chain.filter(|chain| !chain.is_empty());
         let chain = chain.ok_or_else(|| unusable(&files.certificate, "whole certificates in PEM"))?;
         let key = PrivateKeyDer::from_pem_slice(&self.key).map_err(|_| unusable(&files.key, "a private key in PEM"))?;
-        let certified = CertifiedKey::from_der(chain, key, &ring::default_provider());
+        let certified = CertifiedKey::from_der(chain, key, &crypto_provider());
         certified.map(Arc::new).map_err(|_| unusable(&files.key, "the private key of the certificate beside it"))
     }
 }

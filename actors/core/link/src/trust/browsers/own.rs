@@ -8,7 +8,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use rcgen::{KeyPair, PKCS_ECDSA_P256_SHA256};
-use rustls::crypto::ring;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{PrivateKeyDer, UnixTime};
 use rustls::sign::CertifiedKey;
@@ -16,6 +15,7 @@ use rustls::sign::CertifiedKey;
 use super::CertificateStatus;
 use super::authority::{BrowserAuthority, PossibleTimes, is_valid};
 use crate::addresses::HostName;
+use crate::transport::tls::crypto_provider;
 use crate::trust::authority::CertificateAuthority;
 use crate::trust::certificate::{self, to_pem};
 use crate::trust::{TrustError, files};
@@ -137,7 +137,7 @@ impl Issuers {
 fn parse(text: &str) -> Result<Arc<CertifiedKey>, TrustError> {
     let key =
         PrivateKeyDer::from_pem_slice(text.as_bytes()).map_err(|error| rustls::Error::General(error.to_string()))?;
-    Ok(Arc::new(CertifiedKey::from_der(certificate::all_in(text), key, &ring::default_provider())?))
+    Ok(Arc::new(CertifiedKey::from_der(certificate::all_in(text), key, &crypto_provider())?))
 }
 
 #[cfg(test)]
