@@ -308,6 +308,10 @@ fn a_debt_and_its_limit_follow_a_merge_keep_their_age_and_go_back_when_it_is_und
 
         owner.submit(&kept, &[("do", "unmerge"), ("merge", "1")]).await;
         owes("2026-07-02", json!([["Sean Doyle", "349.00", "349.00"], ["S Doyle", "349.00", "0.00"]])).await;
+
+        shop.run(&buy("7100000001")).await;
+        let refusal = owner.post(&kept, &[("do", "merge"), ("number", "sean doyle")]).await.unwrap_err();
+        assert!(refusal.contains("Together they owe 1,047.00, and the higher of their limits is 700.00"), "{refusal}");
         assert_eq!(shop.incidents().await, [""; 0]);
         shop.close().await;
     });

@@ -223,9 +223,18 @@ fn the_delivery_of_a_merged_item_is_corrected_and_reversed_at_its_own_cost_and_i
         holds("116 480.00").await;
         assert_eq!(stock.send_back("admin", id).await.unwrap().lines[0].item, "A0");
 
+        // The editor sends the codes that it has shown, and they stay.
+        let freight = stock.charge("admin", id).await.unwrap();
+        let version = freight.version.to_string();
+        let row = [("lines.index", "0"), ("lines.item", "TWIN"), ("lines.quantity", "20")];
+        let form = [("do", "post"), ("version", &version), ("supplier", "1"), ("charge", "20.00")];
+        trade.owner.submit(&format!("/stock/document?id={}", freight.id), &[&form[..], &row].concat()).await;
+        holds("116 496.00").await;
+        stock.reverse("admin", freight.id).await.unwrap();
+
         for (pieces, expected) in [(20, "116 480.00"), (10, "106 430.00")] {
             let mut draft = stock.correct("admin", id).await.unwrap();
-            // The editor sends today's codes.
+            // Somebody types today's code.
             draft.lines[0].item = "A0".to_owned();
             draft.lines[0].quantity = sandbox::books::pieces(pieces);
             id = stock.enter("admin", draft).await.unwrap().id;

@@ -145,7 +145,9 @@ async fn archived_as(db: &DatabaseConnection, added: &Item) -> Result<Option<Ite
     let key = barcode::key(barcode);
     let has_it = |item: &Item| item.code.0 == *barcode || item.barcodes.iter().any(|own| barcode::key(own) == key);
     let words = SearchText::new(&added.name);
-    let is_same = |item: &Item| item.unit.is_piece() && item.vat == added.vat && words.matches(&item.name);
+    let is_same = |item: &Item| {
+        item.unit.is_piece() && item.vat == added.vat && item.group == added.group && words.matches(&item.name)
+    };
     let archived = crate::pages::archive::matching(db, |item| has_it(item) && is_same(item)).await?;
     Ok(archived.into_iter().next().map(|archived| archived.item))
 }

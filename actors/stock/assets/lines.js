@@ -155,3 +155,6 @@ form.addEventListener("submit", (event) => {
 });
 
 document.getElementById("save-draft")?.setAttribute("hidden", "");
+
+// The item's form leads back here with the item that was made for this draft.
+if (new URLSearchParams(location.search).get("add") === adder.value && adder.value !== "") add(adder.value, false);

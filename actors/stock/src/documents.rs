@@ -183,6 +183,7 @@ async fn save(change: &StockTransaction, who: &str, mut document: StockDocument)
     }
 
     if document.kind == StockDocumentKind::LandedCost {
+        posting::keep_source_codes(change, &mut document).await?;
         cost_changes::spread_charge(change, &mut document).await?;
     }
     places::admit(change, &mut document).await?;

@@ -65,6 +65,7 @@ impl Till {
             store: till_state.settings.store.clone(),
             till: till_state.settings.till,
             operator: status.operator.as_ref().map(|operator| operator.name.clone()),
+            moves_only_money: till_state.receipt().is_some_and(|receipt| receipt.moves_only_money()),
             lacking_rights: dialogue.lacking_rights.clone(),
             shift: status.shift.as_ref().map(|shift| shift.number),
             float_left: till_state.status().float_left,

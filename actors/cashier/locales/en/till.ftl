@@ -389,6 +389,7 @@ restored-finished-receipt = The till has restarted; the last receipt is closed.
 restored-finished-operation = The till has restarted; the last operation is complete.
 restored-waiting-for-fiscal = The till was started again; the fiscal device does not answer yet.
 way-out = Esc Dismiss
+way-out-unknown = Ctrl+A Sell or add it  { way-out }
 way-out-of-several = Esc Dismiss all { $n }
 refusal-unknown-code = not in the catalogue, key it by hand
 refusal-bad-check-digit = misread code: scan it again

@@ -399,6 +399,7 @@ restored-finished-receipt = Касса перезапущена, последн�
 restored-finished-operation = Касса перезапущена, последняя операция завершена
 restored-waiting-for-fiscal = Касса перезапущена, ККТ пока не отвечает
 way-out = Esc — закрыть
+way-out-unknown = Ctrl+A Продать или добавить  { way-out }
 way-out-of-several = Esc — закрыть все: { $n }
 refusal-unknown-code = код не найден, наберите вручную
 refusal-bad-check-digit = код прочитан с ошибкой: сканируйте ещё раз

@@ -143,6 +143,7 @@ pub(super) fn message(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> 
     if screen.overlay.refusal().is_some() && screen.overlay.notice.is_none() {
         let rows: Vec<String> = screen.overlay.visible_refusals().map(|refusal| texts.refusal(refusal)).collect();
         let way_out = match screen.overlay.refusals_unread() {
+            1 if screen.overlay.is_barcode_unknown() && view.kind == ReceiptKind::Sale => texts.tr("way-out-unknown"),
             1 => texts.tr("way-out"),
             n => texts.tr_with("way-out-of-several", [("n", (n as u64).into())]),
         };

@@ -95,6 +95,11 @@ impl CashierOverlay {
         refusal.subject.as_deref().filter(|code| refusal.text.contains(code))
     }
 
+    /// Tells whether the newest refusal is of a barcode that the dialog could take over.
+    pub(crate) fn is_barcode_unknown(&self) -> bool {
+        self.page == ScreenPage::Base && self.unknown_code().is_some_and(is_barcode)
+    }
+
     pub(super) fn finish_quick_add(&mut self) {
         let ScreenPage::QuickAdd(dialog) = std::mem::take(&mut self.page) else { return };
         while self.refusal().is_some_and(|refusal| refusal.subject.as_ref().is_none_or(|code| *code == dialog.barcode))

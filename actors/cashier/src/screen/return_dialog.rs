@@ -86,7 +86,7 @@ impl CashierOverlay {
     pub(super) fn toggle_reason(&mut self, line: u32, reason: ReturnReason) {
         let ScreenPage::Back(dialog) = &mut self.page else { return };
         if let Some(row) = dialog.lines.iter_mut().find(|row| row.line == line) {
-            row.reason = Some(reason).filter(|_| row.reason != Some(reason));
+            row.reason = (row.reason != Some(reason)).then_some(reason);
         }
     }
 
@@ -110,7 +110,15 @@ impl CashierOverlay {
 impl Screen {
     pub(super) fn scan_on_return(&mut self, data: String) -> Option<ScreenEffect> {
         let ScreenPage::Back(dialog) = &self.overlay.page else { return None };
-        self.send_scanned(TillCommand::PickReturn { of: dialog.found.receipt.uid, data })
+        let of = dialog.found.receipt.uid;
+        // A quantity that was keyed for the line before counts, as if Done had been tapped.
+        if self.touch.is_in_control
+            && !dialog.entry.is_empty()
+            && let Some(refused) = self.overlay.take_back_line()
+        {
+            return Some(refused);
+        }
+        self.send_scanned(TillCommand::PickReturn { of, data })
     }
 
     pub(super) fn take_back(&mut self, line: u32, quantity: Quantity) -> Option<ScreenEffect> {

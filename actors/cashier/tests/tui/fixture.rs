@@ -66,6 +66,7 @@ pub(crate) fn empty() -> TillView {
         store: StoreId::new("S0012").unwrap(),
         till: TillId(3),
         operator: Some("Иванова А.".into()),
+        moves_only_money: false,
         lacking_rights: Default::default(),
         printer: None,
         place: Box::default(),

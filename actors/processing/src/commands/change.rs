@@ -76,6 +76,7 @@ pub(super) async fn merge(at: &HqLocation, from: &str, into: &str) -> anyhow::Re
     let number = change(at, |root, now| {
         let from = root.owner_of(from)?;
         let into = root.owner_of(into)?;
+        root.prepare_merge(from, into)?;
         root.merge_customers(from, into, now)
     })
     .await?;

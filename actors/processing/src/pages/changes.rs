@@ -47,7 +47,7 @@ pub(super) struct CustomerForm {
     /// It is the number of the card that is changed.
     card: String,
     /// It is the number of a new card, or of another customer.
-    number: String,
+    pub(super) number: String,
     name: String,
     birthday: Option<String>,
     day_max: Option<String>,
@@ -353,7 +353,8 @@ pub(super) fn apply(
             root.update_customer(owner, |customer| customer.tax_certificate = number)?;
         }
         CustomerAction::Merge => {
-            let other = other_customer(root, sent)?;
+            let other = other_customer(root, &sent.number)?;
+            root.prepare_merge(other, owner)?;
             root.merge_customers(other, owner, now)?;
             root.recall_rights(other);
         }
@@ -414,11 +415,11 @@ fn save_details(
 }
 
 /// A picked customer brings all their numbers.
-fn other_customer(root: &Root, sent: &CustomerForm) -> Result<u64, PeopleError> {
-    let mut by_email = root.with_email(&sent.number);
-    match (by_email.next(), by_email.next()) {
-        (Some(only), None) => Ok(only.owner),
-        _ => root.owner_of(&sent.number).or_else(|_| root.owner_of(sent.number.split(", ").next().unwrap_or_default())),
+pub(super) fn other_customer(root: &Root, typed: &str) -> Result<u64, PeopleError> {
+    let mut named = root.with_email(typed).chain(root.with_name(typed)).map(|customer| customer.owner);
+    match named.next() {
+        Some(only) if named.all(|other| other == only) => Ok(only),
+        _ => root.owner_of(typed).or_else(|_| root.owner_of(typed.split(", ").next().unwrap_or_default())),
     }
 }
 
@@ -457,7 +458,7 @@ fn move_amount(
             lot: None,
         }
     } else {
-        let other = other_customer(root, sent)?;
+        let other = other_customer(root, &sent.number)?;
         let from = account_of(root, owner, wallet, asset)?;
         let to = account_of(root, other, wallet, asset)?;
         DeskAction::Give2 { from, to, amount: amount(&sum)? }

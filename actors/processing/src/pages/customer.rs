@@ -288,11 +288,14 @@ enum FormOutcome {
     Stale(Flash),
 }
 
-/// Gives the stores that are connected the time to hand back what a merge has moved.
-async fn await_recall(page: &Page<ChangeAccounts, AccountsState>, merge: u64) -> Result<(), HttpError> {
+/// Gives the stores that are connected the time to hand back what `recall` asks of them.
+async fn await_recall(
+    page: &Page<ChangeAccounts, AccountsState>,
+    recall: impl Fn(&mut Root) -> Result<(), PeopleError> + Clone + Send + 'static,
+) -> Result<(), HttpError> {
     for _ in 0..RECALL_TRIES_MAX {
-        if !matches!(ask(page, Vec::new(), move |root, _| root.recall_merged(merge)).await?, Err(PeopleError::AtStores))
-        {
+        let recall = recall.clone();
+        if ask(page, Vec::new(), move |root, _| recall(root)).await? != Err(PeopleError::AtStores) {
             break;
         }
         tokio::time::sleep(RECALL_PAUSE).await;
@@ -316,7 +319,11 @@ pub(super) async fn change(
     }
 
     if let Some(merge) = form.merge.parse().ok().filter(|_| form.action == CustomerAction::Unmerge) {
-        await_recall(&page, merge).await?;
+        await_recall(&page, move |root| root.recall_merged(merge)).await?;
+    }
+    if form.action == CustomerAction::Merge {
+        let typed = form.number.clone();
+        await_recall(&page, move |root| root.prepare_merge(changes::other_customer(root, &typed)?, number)).await?;
     }
 
     let operation = operation_of(&form.operation);

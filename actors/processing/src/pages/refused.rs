@@ -85,6 +85,10 @@ impl LocalizedReason for PeopleError {
             PeopleError::WithItself => l10n.tr("refused-merge-with-itself"),
             PeopleError::NoMerge => l10n.tr("refused-no-merge"),
             PeopleError::AtStores => l10n.tr("refused-merge-at-stores"),
+            PeopleError::DebtsOverLimit { owed, limit } => {
+                let money = |minor: i64| l10n.money(Money::from_minor(minor)).into();
+                l10n.tr_with("refused-merge-over-limit", [("owed", money(*owed)), ("limit", money(*limit))])
+            }
             PeopleError::TooLate => l10n.tr_with("refused-merge-too-late", [("days", UNMERGE_DAYS.into())]),
             PeopleError::Recovering => l10n.tr("refused-recovering"),
         }

@@ -103,7 +103,10 @@ async fn cancel_replaced(
 }
 
 /// A return to the supplier takes today's goods, so it alone goes by today's codes.
-async fn keep_source_codes(change: &StockTransaction, document: &mut StockDocument) -> Result<(), StockError> {
+pub(super) async fn keep_source_codes(
+    change: &StockTransaction,
+    document: &mut StockDocument,
+) -> Result<(), StockError> {
     let basis = if document.kind == StockDocumentKind::SupplierReturn { 0 } else { document.basis };
     let source = if document.replaces == 0 { basis } else { document.replaces };
     if source == 0 || document.reference == movements::HANDOVER {

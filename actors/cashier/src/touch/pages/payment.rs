@@ -136,11 +136,11 @@ fn other_tenders(source: &PageSource<'_>) -> Vec<TouchButton> {
     if view.counter.has_qr_terminal {
         buttons.push(tender_button(source, TenderKind::Qr).icon("scan"));
     }
-    buttons.push(tender_button(source, TenderKind::Gift).icon("gift"));
+    buttons.extend((!view.moves_only_money).then(|| tender_button(source, TenderKind::Gift).icon("gift")));
     if !view.ways.is_empty() {
         buttons.push(tender_button(source, TenderKind::Named).icon("card"));
     }
-    let Some(account) = &view.account else { return buttons };
+    let Some(account) = view.account.as_ref().filter(|_| !view.moves_only_money) else { return buttons };
     if account.points_max.is_positive() {
         let note = texts.tr_with("tap-points-up-to", [("points", texts.money(account.points_max).into())]);
         buttons.push(source.action("field-points", CashierAction::Burn).note(note).icon("star").class("btn tender"));

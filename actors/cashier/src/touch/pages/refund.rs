@@ -85,6 +85,7 @@ fn sold_row(source: &PageSource<'_>, dialog: &ReturnDialog, sold: &ReceiptLine) 
     if !shown.is_taken {
         return shown;
     }
+    shown.paid = source.price(worth(sold.amount, row.taken, sold.quantity));
     if row.left > Quantity::ONE || !sold.unit.is_piece() {
         let taps = [Some(take(row.taken - step)), (row.taken < row.left).then(|| take(row.taken + step))];
         shown.stepper = Some(QuantityStepper::new(texts, &sold.name, texts.quantity(row.taken), taps));

@@ -51,6 +51,9 @@ pub struct TillView {
     pub sequence: u64,
     pub mode: TillMode,
     pub kind: ReceiptKind,
+    /// The receipt is for a deposit or a debt, which no gift card and no account can pay.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub moves_only_money: bool,
     pub lines: Vec<ReceiptLine>,
     pub last_line: Option<u32>,
     pub total: Money,

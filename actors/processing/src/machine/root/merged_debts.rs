@@ -1,14 +1,43 @@
 //! Moves what a merged customer owes on account to the one who stays, and back if the merge is undone.
 //!
-//! A debt moves only as far as the limit covers it, so that no wallet is overdrawn. Payments bring the rest.
+//! A debt moves only as far as the limit covers it, so that no wallet is overdrawn. [`Root::prepare_merge`] makes
+//! sure that it covers all.
 
 use super::Root;
 use super::merges::{MERGED_MAX, MovedBalance};
+use super::people::PeopleError;
 use crate::machine::InputTime;
 use crate::rules::ledger::AccountId;
 use crate::rules::ledger::transfer::TransferCode;
 
 impl Root {
+    /// Refuses a merge whose debts would pass the higher limit. While stores hold credit of either customer that could
+    /// take them past it, it recalls that and refuses too.
+    pub fn prepare_merge(&mut self, from: u64, into: u64) -> Result<(), PeopleError> {
+        let source = self.customer(from).ok_or(PeopleError::Unknown(from))?.clone();
+        let target = self.customer(into).ok_or(PeopleError::Unknown(into))?.clone();
+        for held in source.wallets.iter().filter(|_| from != into) {
+            let merged = source.account(held.wallet, held.asset);
+            let survivor = target.account(held.wallet, held.asset);
+            let debt = self.debt_of(merged);
+            if held.limit == 0 && debt == 0 {
+                continue;
+            }
+            let own = target.wallets.iter().find(|own| (own.wallet, own.asset) == (held.wallet, held.asset));
+            let limit = own.map_or(held.limit, |own| own.limit.max(held.limit));
+            let owed = debt - self.total(survivor);
+            if debt > 0 && owed > limit {
+                return Err(PeopleError::DebtsOverLimit { owed, limit });
+            }
+            let promised: i64 = self.holders(survivor).map(|(_, right)| right).sum();
+            let in_the_way = if debt > 0 && owed + promised > limit { self.ask_back(survivor, 0) } else { 0 };
+            if self.ask_back(merged, 0) + in_the_way > 0 {
+                return Err(PeopleError::AtStores);
+            }
+        }
+        Ok(())
+    }
+
     /// Rights at stores do not count. They pass on as funds when they come back, and as a debt when they are spent.
     fn debt_of(&self, wallet: AccountId) -> i64 {
         if wallet.has_lots() { 0 } else { (-self.total(wallet)).max(0) }

@@ -45,6 +45,8 @@ pub enum PeopleError {
     TooLate,
     #[error("stores hold a part of the balance, which is being recalled: try again in a moment")]
     AtStores,
+    #[error("together they owe more than either may: raise a limit or take a payment first")]
+    DebtsOverLimit { owed: i64, limit: i64 },
     #[error("the root was restored and waits for stores to report: try again later")]
     Recovering,
     #[error("customer {0} still has or owes money: settle that first")]

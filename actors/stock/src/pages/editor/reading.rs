@@ -1,6 +1,6 @@
 //! Reads the form of a draft, a count sheet or a matrix of variants into the draft.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::NaiveDate;
 use db::Executor;
@@ -83,15 +83,22 @@ impl<'a> TypedLineReader<'a> {
     }
 }
 
+/// A code that `draft` has already stays as it is, also that of an item which has been merged since.
 async fn read_lines(
     context: &StockContext,
+    draft: &StockDocument,
     rows: Vec<&LineRow>,
     errors: &mut ValidationErrors,
 ) -> Result<Vec<TypedLine>, StockError> {
     check_count("lines", rows.len(), ROWS_SHOWN * 10)?;
     let reader = TypedLineReader::new(context.db(), context.today(), context.decimals()).await?;
     let lines = reader.read(&rows, errors).await?.into_iter().zip(rows);
-    Ok(lines.map(|(line, row)| TypedLine { line, index: row.index.parse().ok() }).collect())
+    let own = BTreeSet::from_iter(draft.lines.iter().map(|line| line.item.as_str()));
+    let typed = |(line, row): (DocumentLine, &LineRow)| {
+        let item = if own.contains(row.item.as_str()) { row.item.clone() } else { line.item };
+        TypedLine { line: DocumentLine { item, ..line }, index: row.index.parse().ok() }
+    };
+    Ok(lines.map(typed).collect())
 }
 
 /// A visitor who sees no prices cannot change them. A line keeps its own while it stands for the same goods.
@@ -204,7 +211,7 @@ pub(in crate::pages) async fn read(
     draft.reason = from_word(&form.reason).unwrap_or_default();
 
     let page = from..draft.lines.len().min(from + ROWS_SHOWN);
-    let typed = read_lines(context, form.rows(), &mut errors).await?;
+    let typed = read_lines(context, &draft, form.rows(), &mut errors).await?;
     errors.or(()).map_err(StockPageError::Fields)?;
     let old = page.clone().zip(draft.lines[page.clone()].iter().cloned()).collect();
     let names_lines = form.lines.iter().any(|row| !row.index.is_empty());
