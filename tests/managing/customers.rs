@@ -310,7 +310,7 @@ fn a_debt_and_its_limit_follow_a_merge_keep_their_age_and_go_back_when_it_is_und
         owes("2026-07-02", json!([["Sean Doyle", "349.00", "349.00"], ["S Doyle", "349.00", "0.00"]])).await;
 
         shop.run(&buy("7100000001")).await;
-        let refusal = owner.post(&kept, &[("do", "merge"), ("number", "sean doyle")]).await.unwrap_err();
+        let refusal = owner.post(&kept, &[("do", "merge"), ("number", "7100000001")]).await.unwrap_err();
         assert!(refusal.contains("Together they owe 1,047.00, and the higher of their limits is 700.00"), "{refusal}");
         assert_eq!(shop.incidents().await, [""; 0]);
         shop.close().await;
@@ -382,7 +382,7 @@ fn an_erased_customer_is_in_no_database_of_any_node() {
         // Somebody who stays has had Ada's contacts for a while.
         add_on_page(&owner, &[("name", "Mo Stays"), ("phone", "07700 900775")]).await;
         let mo = page_of(&owner, "07700900775").await;
-        owner.submit(&mo, &[("do", "merge"), ("number", "07700900771")]).await;
+        owner.submit(&mo, &[("do", "merge"), ("number", "ada quillfeather")]).await;
         until_ok("the merge", async || {
             let name = found(&mut shop, "inkwell", 1).await.remove(0).name;
             if name == "Mo Stays" { Ok(()) } else { Err(name) }

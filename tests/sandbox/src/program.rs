@@ -43,8 +43,9 @@ pub fn binary(name: &str) -> PathBuf {
         return Path::new(&folder).join(name);
     }
     let test = std::env::current_exe().expect("a test knows its own file");
-    let folder = test.parent().and_then(Path::parent).expect("a test lies in target/debug/deps");
-    let file = folder.join(name);
+    // Cargo keeps a test in target/debug/build/PACKAGE/HASH/out.
+    let build = test.ancestors().find(|folder| folder.ends_with("build")).expect("Cargo has built this test");
+    let file = build.with_file_name(name);
     assert!(file.is_file(), "{} is not built: run `cargo build --workspace --bins` first", file.display());
     file
 }
