@@ -61,6 +61,13 @@ fn an_item_that_is_added_at_a_till_without_its_line_reaches_every_till_and_the_i
         let item = [("is_new", "true"), ("name", "Fudge"), ("price", "3.50"), ("vat", "22"), ("unit", "pc")];
         owner.submit("/catalogue/edit", &[&item[..], &[("barcodes", SOLD_ONCE)]].concat()).await;
         assert!(!owner.page("/inbox").await.contains(SOLD_ONCE));
+
+        owner.ask(Method::DELETE, &format!("/api/v1/items/{ADDED}")).send().await.unwrap();
+        shop.run(
+            r#"{"do":"settle"}
+{"do":"scan","till":2,"data":"5012345678917","expect":{"ok":false,"error.code":"unknown_code"}}"#,
+        )
+        .await;
         shop.close().await;
     });
 }
@@ -80,7 +87,7 @@ fn an_archived_item_comes_back_for_its_barcode_and_sales_for_an_amount_follow_th
         shop.run(r#"{"do":"settle"}"#).await;
         assert!(between(&owner.page("/stock?store=S1").await, "Oat bar", "</tr>").contains("Archived"));
 
-        sell(&mut shop, 2, ADDED, Some("oat")).await.unwrap();
+        sell(&mut shop, 2, ADDED, Some("oat bar")).await.unwrap();
         sell(&mut shop, 2, SOLD_ONCE, None).await.unwrap();
         shop.run("{\"do\":\"pay\",\"tender\":\"cash\",\"amount\":\"7.00\"}\n{\"do\":\"settle\"}").await;
         shows(&owner, "/inbox", "sold an archived item").await;

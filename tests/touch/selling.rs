@@ -174,6 +174,33 @@ fn an_exchange_for_less_offers_no_tender_and_an_address_keeps_every_letter() {
 
 #[test]
 #[ignore = "needs Chromium and its driver"]
+fn a_weight_that_is_keyed_for_a_refund_outlasts_a_scan_and_a_tap_on_another_line() {
+    in_system(async {
+        let mut shop = TouchShop::open().await;
+        let sale = r#"{"do":"item","code":"HAM","name":"Ham","price":"100.00","vat":"10","unit":"kg"}
+                      {"do":"sell","code":"HAM","quantity":"1.5"}
+                      {"do":"sell","code":"MILK"}
+                      {"do":"pay","tender":"cash","amount":"239.90"}"#;
+        shop.shop.run(sale).await;
+        let tablet = shop.tablet(ScreenRole::Till).await;
+        tablet.tap_all(&["Receipts", "Refund or exchange", ".sold button"]).await;
+        tablet.shows("Refund in cash 150.00").await;
+        tablet.key_in("0.4").await;
+        tablet.scan(MILK).await;
+        tablet.shows("Refund in cash 129.90").await;
+
+        tablet.tap_all(&["Back", "Receipts", "Refund or exchange", ".sold button"]).await;
+        tablet.shows("Refund in cash 150.00").await;
+        tablet.key_in("0.5").await;
+        tablet.tap(".sold > :last-child button").await;
+        tablet.shows("Refund in cash 139.90").await;
+        tablet.switch_off().await;
+        shop.close().await;
+    });
+}
+
+#[test]
+#[ignore = "needs Chromium and its driver"]
 fn empties_are_counted_a_proposal_is_replaced_and_the_change_outlasts_a_dead_fiscal_device() {
     in_system(async {
         let mut shop = TouchShop::open().await;

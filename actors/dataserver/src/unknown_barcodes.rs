@@ -8,8 +8,8 @@ use domain::ids::{ItemCode, StoreId};
 use domain::item::Item;
 use domain::item::merge::{ItemMerge, MergeKind};
 use domain::money::Money;
-use domain::search::SearchText;
 use domain::tax::TaxClassId;
+use domain::text::name_form;
 use futures_util::future::BoxFuture;
 use link::apply::DocumentHook;
 use link::datasets::read::{items_with_barcode, scan};
@@ -144,10 +144,8 @@ async fn archived_as(db: &DatabaseConnection, added: &Item) -> Result<Option<Ite
     let barcode = &added.code.0;
     let key = barcode::key(barcode);
     let has_it = |item: &Item| item.code.0 == *barcode || item.barcodes.iter().any(|own| barcode::key(own) == key);
-    let words = SearchText::new(&added.name);
-    let is_same = |item: &Item| {
-        item.unit.is_piece() && item.vat == added.vat && item.group == added.group && words.matches(&item.name)
-    };
+    let is_same =
+        |item: &Item| item.unit.is_piece() && item.vat == added.vat && name_form(&item.name) == name_form(&added.name);
     let archived = crate::pages::archive::matching(db, |item| has_it(item) && is_same(item)).await?;
     Ok(archived.into_iter().next().map(|archived| archived.item))
 }

@@ -46,7 +46,8 @@ function show(page, sent) {
   }
   for (const [key, control] of controls()) {
     const value = typed.get(key);
-    if (value !== undefined && value !== sent.get(key)) control.value = value;
+    // The server may write a number in another form, which would get in the way of the keys still to come.
+    if (value !== undefined && (value !== sent.get(key) || key === focused?.[0])) control.value = value;
     if (key !== focused?.[0]) continue;
     control.focus();
     if (control instanceof HTMLInputElement && selection[0] != null) control.setSelectionRange(selection[0], selection[1]);

@@ -274,6 +274,7 @@ impl Stock {
         let change = self.begin().await?;
         let document = change.enter(who, document, rest).await?;
         change.transaction.commit().await?;
+        self.hand_over_after(&document).await;
         Ok(document)
     }
 
@@ -282,13 +283,16 @@ impl Stock {
         let change = self.begin().await?;
         let document = change.post_draft(who, id, version).await?;
         change.transaction.commit().await?;
+        self.hand_over_after(&document).await;
         Ok(document)
     }
 
     pub async fn reverse(&self, who: &str, id: i64) -> Result<(), StockError> {
         let change = self.begin().await?;
         change.reverse(who, id).await?;
-        Ok(change.transaction.commit().await?)
+        change.transaction.commit().await?;
+        self.hand_over_now().await;
+        Ok(())
     }
 
     /// Throws a draft away. It keeps its id and its history.

@@ -129,6 +129,20 @@ impl Stock {
         }
     }
 
+    /// Only a document that corrects or answers another keeps the code of a merged item.
+    pub(crate) async fn hand_over_after(&self, posted: &StockDocument) {
+        if posted.replaces != 0 || posted.basis != 0 {
+            self.hand_over_now().await;
+        }
+    }
+
+    /// It spares the next page a wait for the next round, which tries again if this fails.
+    pub(crate) async fn hand_over_now(&self) {
+        if let Err(error) = Box::pin(self.hand_over_rests()).await {
+            tracing::warn!(%error, "the rests of merged items wait");
+        }
+    }
+
     /// Leaves no goods and no shortage under an old code.
     pub(crate) async fn hand_over_rests(&self) -> Result<(), DbErr> {
         let select = format!(

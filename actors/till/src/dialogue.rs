@@ -49,6 +49,8 @@ pub(crate) struct Dialogue {
     pub(crate) last_line: Option<u32>,
     /// A cashier has added these here, and the catalogue has not brought them yet.
     pub(crate) new_items: Vec<domain::item::Item>,
+    /// The catalogue had this version when they were added. A later one knows best, because it may have archived them.
+    pub(crate) new_items_version: u64,
     /// The signed-on operator lacked these when the last command ended without an open receipt.
     pub(crate) lacking_rights: std::collections::BTreeSet<domain::rights::TillRight>,
     /// This receipt was closed last, and stays until the next one begins. After an exchange it is the sale.

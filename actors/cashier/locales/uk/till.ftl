@@ -424,7 +424,7 @@ restored-waiting-for-terminal = Касу перезапущено; термін�
 
 ## Відмови, за кодом
 way-out = Esc — закрити
-way-out-unknown = Ctrl+A Продати або додати  { way-out }
+way-out-unknown = Ctrl+A — додати, Esc
 way-out-of-several = Esc — закрити всі: { $n }
 refusal-unknown-code = код не знайдено, наберіть вручну
 refusal-bad-check-digit = код прочитано з помилкою: ще раз

@@ -111,17 +111,24 @@ impl Screen {
     pub(super) fn scan_on_return(&mut self, data: String) -> Option<ScreenEffect> {
         let ScreenPage::Back(dialog) = &self.overlay.page else { return None };
         let of = dialog.found.receipt.uid;
-        // A quantity that was keyed for the line before counts, as if Done had been tapped.
-        if self.touch.is_in_control
-            && !dialog.entry.is_empty()
-            && let Some(refused) = self.overlay.take_back_line()
-        {
+        if let Some(refused) = self.finish_keyed_quantity() {
             return Some(refused);
         }
         self.send_scanned(TillCommand::PickReturn { of, data })
     }
 
+    /// A quantity that was keyed counts when the cashier goes on to another line, as if Done had been tapped.
+    fn finish_keyed_quantity(&mut self) -> Option<ScreenEffect> {
+        let ScreenPage::Back(dialog) = &self.overlay.page else { return None };
+        if self.touch.is_in_control && !dialog.entry.is_empty() { self.overlay.take_back_line() } else { None }
+    }
+
     pub(super) fn take_back(&mut self, line: u32, quantity: Quantity) -> Option<ScreenEffect> {
+        let ScreenPage::Back(dialog) = &self.overlay.page else { return None };
+        let is_other = dialog.lines.get(dialog.at).is_some_and(|current| current.line != line);
+        if is_other && let Some(refused) = self.finish_keyed_quantity() {
+            return Some(refused);
+        }
         let ScreenPage::Back(dialog) = &mut self.overlay.page else { return None };
         dialog.at = dialog.lines.iter().position(|row| row.line == line)?;
         dialog.entry.clear();

@@ -236,8 +236,12 @@ impl Screen {
     }
 
     fn take_code(&mut self, view: &TillView, code: String) -> Option<ScreenEffect> {
-        let TypingState { run, undo, .. } = self.wipe_run(view);
         let picks_line = self.stage(view) == ScreenStage::Back;
+        let keyed = self.quantity_before(&code).filter(|_| picks_line);
+        let TypingState { run, undo, .. } = self.wipe_run(view);
+        if let (Some(keyed), ScreenPage::Back(dialog)) = (keyed, &mut self.overlay.page) {
+            dialog.entry.set(&keyed);
+        }
         let refusals = self.overlay.refusals_unread();
         let action = match undo.filter(|_| run.barcode_picked()) {
             Some(undo) => {
@@ -249,6 +253,19 @@ impl Screen {
         self.typing.after_scan =
             picks_line || action == Some(ScreenEffect::Bell) || self.overlay.refusals_unread() > refusals;
         action
+    }
+
+    /// Returns what was keyed for a line of a refund at a touch screen, without the digits of `code` that followed it.
+    fn quantity_before(&self, code: &str) -> Option<String> {
+        let ScreenPage::Back(dialog) = &self.overlay.page else { return None };
+        let field = dialog.entry.as_str();
+        let came_as_keys = self.typing.run.on_page().ends_with(code);
+        if came_as_keys && code.contains(field) {
+            return None;
+        }
+        let beginnings = (1..=code.len()).rev().filter_map(|end| code.get(..end));
+        let without_code = beginnings.filter(|_| came_as_keys).find_map(|beginning| field.strip_suffix(beginning));
+        self.touch.is_in_control.then(|| without_code.unwrap_or(field).to_owned())
     }
 
     fn refuse_run(&mut self, view: &TillView, code: &str) -> Option<ScreenEffect> {

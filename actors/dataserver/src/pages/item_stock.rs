@@ -31,6 +31,14 @@ fn average_cost(stock: &StockOfItem) -> Option<Price> {
     stock.quantity.is_positive().then(|| worth(stock.value, Quantity::ONE, stock.quantity).into())
 }
 
+/// An item that is made for a stock document gets its stock from that.
+pub(super) fn leave_out_opening(l10n: &Localizer, fields: &mut Vec<Field>) {
+    fields.retain(|field| !["opening", "store"].contains(&field.name.as_str()));
+    if let Some(first) = fields.iter_mut().find(|field| field.name == MARKER) {
+        *first = first.clone().heading(l10n.tr("item-stock"));
+    }
+}
+
 /// The first is the cost, which stands beside the price. There are none for a visitor who does not keep the stock.
 pub(super) fn fields(l10n: &Localizer, stock: &StockOfItem, stored: Option<&Item>) -> Vec<Field> {
     if !stock.may_keep {

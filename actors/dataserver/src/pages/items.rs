@@ -254,6 +254,7 @@ struct FormTemplate<'a> {
     back: PageLink,
     links: Vec<PageLink>,
     is_new: bool,
+    may_add_another: bool,
     refusal: Option<String>,
     /// The refusal asks about this price.
     to_confirm: Option<String>,
@@ -304,13 +305,18 @@ async fn render(
         links.push(PageLink::new(l10n.tr("sheet-title"), item_merge::address(item)));
     }
     let own_fields = fields(l10n, is_new, &classes, stored.as_ref());
-    let drawn = drawn_fields(page, own_fields, item_stock::fields(l10n, &stock, stored.as_ref()), form_data);
+    let mut stock_fields = item_stock::fields(l10n, &stock, stored.as_ref());
+    if query.document.is_some() {
+        item_stock::leave_out_opening(l10n, &mut stock_fields);
+    }
+    let drawn = drawn_fields(page, own_fields, stock_fields, form_data);
     let body = FormTemplate {
         l10n,
         title: &title,
         back: PageLink::new(l10n.tr("catalogue-items"), catalogue::PATH),
         links,
         is_new,
+        may_add_another: is_new && query.document.is_none(),
         refusal: refusal.map(|refusal| refusal.message(l10n)),
         to_confirm,
         note: note.unwrap_or_default(),

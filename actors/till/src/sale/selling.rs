@@ -43,12 +43,10 @@ impl Till {
     pub(crate) async fn scan(&mut self, data: String, quantity: Option<Quantity>) -> Result<TillReply, TillError> {
         self.till_state.may_sell()?;
         let mut found = identify(&self.till_state, &self.dialogue.answers, &data).await?;
-        if let Some(index) = self.dialogue.new_items.iter().position(|item| item.code.0 == data) {
-            if found == LookupResult::Unknown {
-                found = LookupResult::Item(self.dialogue.new_items[index].clone());
-            } else {
-                self.dialogue.new_items.remove(index);
-            }
+        if found == LookupResult::Unknown
+            && let Some(item) = self.new_items().iter().find(|item| item.code.0 == data)
+        {
+            found = LookupResult::Item(item.clone());
         }
         if let LookupResult::NotForSale { kind: LabelKind::Card, value } = found {
             return self.accounts.customer(&mut self.till_state, &value).await;

@@ -103,9 +103,18 @@ impl Till {
         let sold = Some(Box::new(item.clone()));
         let note = note.map(|note| AuditNoted { amount: Some(goods.price), item: sold, ..note });
         self.till_state.commit(TillChanges::default().noting(note)).await?;
-        if is_added && self.dialogue.new_items.len() < REMEMBERED_MAX {
-            self.dialogue.new_items.push(item);
+        if is_added && self.new_items().len() < REMEMBERED_MAX {
+            self.new_items().push(item);
         }
         Ok(reply)
+    }
+
+    /// Returns the items that were added here since the catalogue last changed.
+    pub(crate) fn new_items(&mut self) -> &mut Vec<Item> {
+        let version = self.till_state.catalogue.version();
+        if std::mem::replace(&mut self.dialogue.new_items_version, version) != version {
+            self.dialogue.new_items.clear();
+        }
+        &mut self.dialogue.new_items
     }
 }

@@ -128,6 +128,8 @@ pub(super) fn work(source: &PageSource<'_>, dialog: &ReturnDialog) -> String {
 fn ways(parts: &[&ReceiptTender]) -> Vec<RefundWay> {
     let is_offered = |way: &RefundWay| match way {
         RefundWay::AsPaid => true,
+        // What was bought on credit goes back to the account alone.
+        _ if parts.iter().any(|part| part.tender == TenderKind::Credit) => false,
         // The key of store credit gives a gift card its own part back.
         RefundWay::StoreCredit => parts.iter().all(|part| part.tender != TenderKind::Gift),
         RefundWay::Cash => parts.iter().any(|part| part.tender != TenderKind::Cash),

@@ -7,8 +7,8 @@ use super::Root;
 use super::merges::{MERGED_MAX, MovedBalance};
 use super::people::PeopleError;
 use crate::machine::InputTime;
-use crate::rules::ledger::AccountId;
 use crate::rules::ledger::transfer::TransferCode;
+use crate::rules::ledger::{AccountId, AccountKind};
 
 impl Root {
     /// Refuses a merge whose debts would pass the higher limit. While stores hold credit of either customer that could
@@ -51,6 +51,10 @@ impl Root {
     }
 
     pub(super) fn take_over_debt(&mut self, merged: AccountId, survivor: AccountId, now: InputTime) {
+        // A refund of an old purchase goes into the store's right, and would lie there until the store tidies up.
+        if merged.kind() == Some(AccountKind::Credit) {
+            self.ask_back(merged, 0);
+        }
         let amount = self.move_debt(merged, survivor, self.debt_of(merged), TransferCode::MergeMove, now);
         let Some(kind) = merged.kind().filter(|_| amount > 0) else { return };
         // The debt has passed every merge on its way, and goes back if any of them is undone.
