@@ -46,8 +46,7 @@ pub(crate) async fn measure(table: &mut Table) {
             times.add(began.elapsed());
         }
         let longest = ms(times.per_mille(1_000));
-        let shown = format!("{}, at most {longest:.1} ms", times.spread());
-        table.row(&format!("a search among {count} customers"), shown, format!("{AIM_MS} ms"), longest / AIM_MS);
+        table.row(&format!("a search among {count} customers"), times.spread(), format!("{AIM_MS} ms"), longest / AIM_MS);
         counter.close().await;
     }
 }
