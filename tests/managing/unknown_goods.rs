@@ -68,6 +68,9 @@ fn an_item_that_is_added_at_a_till_without_its_line_reaches_every_till_and_the_i
 {"do":"scan","till":2,"data":"5012345678917","expect":{"ok":false,"error.code":"unknown_code"}}"#,
         )
         .await;
+        sell(&mut shop, 2, ADDED, Some("Crisps")).await.unwrap();
+        shows(&owner, "/inbox", "could not be added").await;
+        assert!(owner.page("/catalogue/archive").await.contains("Flapjack"));
         shop.close().await;
     });
 }

@@ -189,7 +189,9 @@ fn a_weight_that_is_keyed_for_a_refund_outlasts_a_scan_and_a_tap_on_another_line
         tablet.scan(MILK).await;
         tablet.shows("Refund in cash 129.90").await;
 
-        tablet.tap_all(&["Back", "Receipts", "Refund or exchange", ".sold button"]).await;
+        tablet.tap_all(&["Back", "Sale"]).await;
+        tablet.scan("S1/1-1").await;
+        tablet.tap(".sold button").await;
         tablet.shows("Refund in cash 150.00").await;
         tablet.key_in("0.5").await;
         tablet.tap(".sold > :last-child button").await;

@@ -133,6 +133,11 @@ pub struct Screen {
     scripted: bool,
 }
 
+/// The barcode of a receipt is its number, such as `S1/2-117`.
+fn is_own_receipt(view: &TillView, scanned: &str) -> bool {
+    scanned.split_once('/').is_some_and(|(store, number)| store == view.store.as_str() && number.contains('-'))
+}
+
 impl Screen {
     /// Makes a screen for the keys of a script, whose meaning must not depend on a shop's limits. It does not ask about
     /// large numbers or before closing a shift, fills in no field, and Esc goes back one field at a time.
@@ -348,6 +353,10 @@ impl Screen {
             ScreenStage::Customers => {
                 let ScreenPage::Customers(dialog) = &self.overlay.page else { return None };
                 return self.send_scanned(dialog.scanned(data));
+            }
+            ScreenStage::Sale if self.touch.is_in_control && view.lines.is_empty() && is_own_receipt(view, &data) => {
+                self.closed = None;
+                return self.send_scanned(TillCommand::FindSale { text: data });
             }
             ScreenStage::Sale => {}
             // The refusal of the unknown barcode stays, so that those goods are not forgotten.

@@ -55,6 +55,8 @@ pub(crate) enum BarcodeOutcome {
     ToPublish(Box<Item>),
     /// The item's row had this version, until somebody has looked after it.
     Published(u64),
+    /// Other goods in the archive have the barcode as their code. A new item would take over their stock and sales.
+    CodeTaken,
     /// The barcode was that of an archived item, which is on sale again at the cashier's price.
     BroughtBack {
         code: ItemCode,
@@ -153,6 +155,9 @@ async fn archived_as(db: &DatabaseConnection, added: &Item) -> Result<Option<Ite
 /// An archived item comes back in place of a duplicate, and takes over what the till has sold under the barcode.
 async fn publish(db: &DatabaseConnection, publisher: &PublisherHandle, added: &Item) -> anyhow::Result<BarcodeOutcome> {
     let archived = archived_as(db, added).await?.map(|item| Item { price: added.price, ..item });
+    if archived.is_none() && !crate::pages::archive::matching(db, |item| item.code == added.code).await?.is_empty() {
+        return Ok(BarcodeOutcome::CodeTaken);
+    }
     let items = [added.clone()].into_iter().chain(archived.clone()).collect();
     let published = match publisher.put_items.ask(PutItems { items }).await? {
         Ok(published) => published,

@@ -46,7 +46,12 @@ pub(crate) async fn measure(table: &mut Table) {
             times.add(began.elapsed());
         }
         let longest = ms(times.per_mille(1_000));
-        table.row(&format!("a search among {count} customers"), times.spread(), format!("{AIM_MS} ms"), longest / AIM_MS);
+        table.row(
+            &format!("a search among {count} customers"),
+            times.spread(),
+            format!("{AIM_MS} ms"),
+            longest / AIM_MS,
+        );
         counter.close().await;
     }
 }

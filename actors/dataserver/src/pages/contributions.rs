@@ -79,6 +79,7 @@ async fn new_barcodes(page: &Page<(), CatalogueState>) -> Result<Contribution, D
         let (key, added_code) = match &unknown.outcome {
             BarcodeOutcome::Published(_) => ("barcode-added", Some(&unknown.barcode)),
             BarcodeOutcome::BroughtBack { code, .. } => ("barcode-archived", Some(&code.0)),
+            BarcodeOutcome::CodeTaken => ("barcode-code-taken", None),
             BarcodeOutcome::SoldForAmount | BarcodeOutcome::ToPublish(_) => ("barcode-unknown", None),
         };
         let facts = [
