@@ -153,6 +153,10 @@ fn a_report_of_tickets_goes_every_way_but_not_to_another_store() {
         let booker = analyst(&house.chain, "pavel", &["S1"]).await;
         let has_sales = async || booker.page("/reports/venues_film").await.contains("2,700.00").then_some(());
         sandbox::until("the head office has the sales", has_sales).await;
+        assert!(
+            booker.page("/reports").await.contains("/reports/venues_film"),
+            "a business with a venue is offered it"
+        );
         let films = same_everywhere(&booker, house.folder.path(), "hq-node", "venues_film").await;
         assert!(films.contains("The Long Tide,6,0,2700.00"), "{films}");
         house.close().await;

@@ -48,7 +48,7 @@ pub async fn sum_chain(database: &Database, previous: &DailyReceiptCounts) -> Re
     }
     // The home page's periods end yesterday, which is the newest day only until the first sale of today.
     if let Some(newest) = counts.keys().next_back() {
-        for last_day in newest.iter_days().rev().take(2) {
+        for last_day in [*newest].into_iter().chain(newest.pred_opt()) {
             best_sellers::store_rankings(database, last_day).await?;
         }
     }

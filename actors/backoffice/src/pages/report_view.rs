@@ -96,8 +96,7 @@ impl<'a> ReportTemplate<'a> {
             l10n: &page.l10n,
             path,
             arguments,
-            stores: Some(store_choices(&page.site.directory(), codes, store.as_slice()))
-                .filter(|stores| stores.len() > 1),
+            stores: (now.stores.len() > 1).then(|| store_choices(&page.site.directory(), codes, store.as_slice())),
             store: store.unwrap_or_default(),
             table,
             cut_at: (data.rows.len() > ROWS_SHOWN).then_some(ROWS_SHOWN),

@@ -111,6 +111,8 @@ struct SettingsTemplate<'a> {
     missing_items: &'a [String],
     /// A part within a section shows its form first, and has no choice of stores.
     is_nested: bool,
+    /// A single shop is not asked which store it means.
+    has_choice: bool,
     panels: Vec<Panel>,
     edit: EditForm<'a>,
 }
@@ -336,6 +338,7 @@ fn render<R>(page: &Page<R, CatalogueState>, open: &OpenSection, state: FormStat
         saved,
         missing_items: &open.missing_items,
         is_nested,
+        has_choice: directory.store_codes().count() > 1 || store.is_some(),
         panels,
         edit,
     };

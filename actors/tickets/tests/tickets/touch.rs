@@ -157,7 +157,7 @@ fn a_family_pays_in_seven_taps_and_comes_back_to_change_its_tickets() {
         office.tablet.scan(&codes[0]).await;
         office.taps(&["Refund or exchange", "Exchange", "15:20", ADULT, "Settle", "Finish"], "Receipt S1").await;
         office.tablet.scan(&codes[1]).await;
-        office.taps(&["Refund or exchange", ".side .go", "Refund 450.00"], "Receipt S1").await;
+        office.taps(&["Refund or exchange", ".side .go", "Refund to card 450.00"], "Receipt S1").await;
         office.house.agree().await;
         assert_eq!(office.house.count(session, SeatState::Sold).await, 4);
         office.close().await;
