@@ -318,9 +318,7 @@ async fn every_report_is_a_page_and_a_file() {
     assert!(of_command.eq(served.iter().map(|report| report.name)), "the command has the reports of the pages");
     for report in served {
         let is_listed = index.contains(&format!("href=\"/reports/{}\"", report.name));
-        let is_of_others = ["chain_", "venues_"].iter().any(|prefix| report.name.starts_with(prefix));
-        let is_elsewhere = ["sales", "store_sales", "summary"].contains(&report.name);
-        assert_eq!(is_listed, !is_of_others && !is_elsewhere, "{}", report.name);
+        assert_eq!(is_listed, !["sales", "store_sales", "summary"].contains(&report.name), "{}", report.name);
         let page = get(&format!("/reports/{}?from=2026-11-25&to=2026-11-25", report.name)).await;
         assert_eq!(page.status(), StatusCode::OK, "{}", report.name);
         for choice in report.takes.iter().filter(|choice| !choice.values.is_empty()) {

@@ -135,6 +135,8 @@ fn the_owner_changes_every_answer_later_but_not_the_currency_of_past_sales() {
         super::pay(&mut till).await;
         let has_arrived = async || owner.page("/receipts").await.contains("3.40").then_some(());
         until("the receipt at the head office", has_arrived).await;
+        let reports = owner.page("/reports").await;
+        assert!(reports.contains("/stock_margin") && !reports.contains("/chain_") && !reports.contains("/venues_"));
         let page = owner.post("/settings/business", &business("GB", "GBP", "Europe/London")).await.expect_err("sold");
         assert!(page.contains("Sales have been made in EUR"));
         assert_eq!(json_at(&owner, "/api/v1/business").await["currency"], "EUR");

@@ -108,9 +108,9 @@ impl BoundReport {
         self.spec.rights.iter().all(|right| principal.may(*right)) && reach.admits(&principal.stores)
     }
 
-    /// Whether lists and the search show the report to this visitor.
+    /// Whether lists and the search show the report to this visitor. A business without a record may need any.
     pub fn is_offered(&self, site: &Site, principal: &Principal) -> bool {
-        self.is_open_to(principal) && (self.is_listed)(site)
+        self.is_open_to(principal) && (site.directory().business.is_none() || (self.is_listed)(site))
     }
 
     /// Refuses a visitor who may not read the report.
