@@ -113,8 +113,7 @@ step_slow() {
     use_peers
     use_postgres
     choose_skipped
-    # These wait for other processes more than the quick ones do.
-    cargo_test -- --ignored --test-threads 6 "${skipped[@]}"
+    cargo_test -- --ignored "${skipped[@]}"
 }
 
 # The quick tests have run on SQLite. These have SQL that differs on PostgreSQL.
