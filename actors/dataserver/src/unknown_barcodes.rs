@@ -141,21 +141,26 @@ pub(crate) async fn waiting(db: &dyn Executor, limit: usize) -> Result<Vec<Unkno
     Ok(waiting)
 }
 
-/// Returns the archived item that `added` is. The barcode alone does not tell, because a maker may use it again.
-async fn archived_as(db: &DatabaseConnection, added: &Item) -> Result<Option<Item>, DbErr> {
-    let barcode = &added.code.0;
+/// Lists the archived items that have this barcode, also as their code, the latest first.
+async fn archived_with(db: &DatabaseConnection, barcode: &str) -> Result<Vec<Item>, DbErr> {
     let key = barcode::key(barcode);
-    let has_it = |item: &Item| item.code.0 == *barcode || item.barcodes.iter().any(|own| barcode::key(own) == key);
-    let is_same =
-        |item: &Item| item.unit.is_piece() && item.vat == added.vat && name_form(&item.name) == name_form(&added.name);
-    let archived = crate::pages::archive::matching(db, |item| has_it(item) && is_same(item)).await?;
-    Ok(archived.into_iter().next().map(|archived| archived.item))
+    let has_it = |item: &Item| item.code.0 == barcode || item.barcodes.iter().any(|own| barcode::key(own) == key);
+    let archived = crate::pages::archive::matching(db, has_it).await?;
+    Ok(archived.into_iter().map(|archived| archived.item).collect())
+}
+
+/// The barcode alone does not tell, because a maker may use it again.
+fn is_same_goods(archived: &Item, added: &Item) -> bool {
+    archived.unit.is_piece() && archived.vat == added.vat && name_form(&archived.name) == name_form(&added.name)
 }
 
 /// An archived item comes back in place of a duplicate, and takes over what the till has sold under the barcode.
 async fn publish(db: &DatabaseConnection, publisher: &PublisherHandle, added: &Item) -> anyhow::Result<BarcodeOutcome> {
-    let archived = archived_as(db, added).await?.map(|item| Item { price: added.price, ..item });
-    if archived.is_none() && !crate::pages::archive::matching(db, |item| item.code == added.code).await?.is_empty() {
+    let candidates = archived_with(db, &added.code.0).await?;
+    let is_code_taken = candidates.iter().any(|item| item.code == added.code);
+    let same = candidates.into_iter().find(|item| is_same_goods(item, added));
+    let archived = same.map(|item| Item { price: added.price, ..item });
+    if archived.is_none() && is_code_taken {
         return Ok(BarcodeOutcome::CodeTaken);
     }
     let items = [added.clone()].into_iter().chain(archived.clone()).collect();

@@ -102,6 +102,9 @@ async fn list_prices(page: &PanelPage, topic: &ItemTopic) -> Result<Vec<PanelRow
     let reader = &page.database.reader;
     let code = topic.item.code.0.as_str();
     let prices = catalogue::prices(reader, [code]).await.map_err(HttpError::internal)?.remove(code).unwrap_or_default();
+    if prices.lists.is_empty() {
+        return Ok(Vec::new());
+    }
     let groups = page.groups().await.map_err(HttpError::internal)?;
     let places = Vec::from_iter(topic.stores.0.iter().take(1).flat_map(|store| groups.places(store)));
     let query = PriceQuery { places: &places, at: page.visited_at(), version: u64::MAX };
