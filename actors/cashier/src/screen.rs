@@ -135,7 +135,7 @@ pub struct Screen {
 
 /// The barcode of a receipt is its number, such as `S1/2-117`.
 fn is_own_receipt(view: &TillView, scanned: &str) -> bool {
-    scanned.split_once('/').is_some_and(|(store, number)| store == view.store.as_str() && number.contains('-'))
+    messages::v1::receipt::parse_number(scanned).is_some_and(|(store, ..)| store == view.store)
 }
 
 impl Screen {
