@@ -42,8 +42,18 @@ fn a_shop_gets_its_pages_back_from_a_busy_port_and_keeps_them_beside_a_damaged_t
         for variable in ["OPENSTORE_STORE__LISTEN", "OPENSTORE_STORE__TOUCH__LISTEN"] {
             service.env(variable, format!("127.0.0.1:{}", free_port()));
         }
-        let _service = Program::spawn(&mut service, shop.path("service.log"));
-        shows(&shop.owner().await, "/api/v1/alarms", "till_damaged").await;
+        let other_program = TcpListener::bind("127.0.0.1:0").unwrap();
+        service.env("OPENSTORE_STORE__LISTEN", other_program.local_addr().unwrap().to_string());
+        let running = Program::spawn(&mut service, shop.path("service.log"));
+        let owner = shop.owner().await;
+        for alarm in ["till_damaged", "port_busy"] {
+            shows(&owner, "/api/v1/alarms", alarm).await;
+        }
+
+        drop(running);
+        damage(&shop.path("data/S0001/store.sqlite"));
+        let _running = Program::spawn(&mut service, shop.path("service.log"));
+        shows(&shop.owner().await, "/inbox", "The database of the store is damaged").await;
     });
 }
 
@@ -140,6 +150,49 @@ fn a_copied_till_is_salvaged_and_a_damaged_one_repaired() {
         let shifts = owner.json("/api/v1/reports/shifts").await;
         let number: u32 = shifts[1]["shift"].as_str().unwrap().parse().unwrap();
         assert!(number > 10, "a lost shift may have had the next number");
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn salvaged_receipts_settle_a_drawer_that_was_counted_and_bring_a_shift_that_was_never_sent() {
+    in_system(async {
+        let folder = tempfile::tempdir().unwrap();
+        let office = ChainComputer::office(folder.path(), None).await;
+        let owner = office.owner().await;
+        let mut server = office.add_below().await;
+        let mut till = server.add_below().await;
+        till.keyboard(3).await.sell_milk().await;
+        shows(&owner, SALES, "\"1.00\"").await;
+        server.stop();
+        let mut keyboard = till.keyboard(3).await;
+        keyboard.sell_milk().await;
+        keyboard.close_shift().await;
+        till.stop();
+        till.start().await;
+        till.keyboard(3).await.sell_milk().await;
+        till.stop();
+
+        let lost = till.folder.join("lost");
+        fs::rename(till.folder.join("data"), &lost).unwrap();
+        server.start().await;
+        till.enrol_at(&server);
+        till.start().await;
+        let mut keyboard = till.keyboard(3).await;
+        keyboard.shows("An earlier shift is open").await;
+        keyboard.close_shift().await;
+        let over_short = async || {
+            let shifts = owner.json("/api/v1/reports/shifts").await;
+            shifts[0]["over_short"].as_str()?.parse::<domain::money::Money>().ok()
+        };
+        let before = sandbox::until("the count", over_short).await;
+
+        server.stop();
+        assert!(server.command(&["salvage", lost.to_str().unwrap()]).unwrap().contains("2 new receipts"));
+        server.start().await;
+        shows(&owner, SALES, "\"3.00\"").await;
+        assert_eq!((before - over_short().await.unwrap()).to_string(), "1.00");
+        shows(&owner, "/api/v1/reports/shifts", "\"shift\":\"2\"").await;
     });
 }
 

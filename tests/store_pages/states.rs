@@ -70,7 +70,7 @@ fn the_head_office_shows_offline_tills_and_stores_with_their_age_and_no_false_ze
         store.sells(till, 1).await;
         store.chain.settle(PATIENCE).await.expect("all has arrived");
         store.shows("/stores", &session, ">10.00<").await;
-        store.shows("/", &session, "All sales received").await;
+        store.shows("/", &session, "No sales are waiting to be sent").await;
         assert_eq!(row(&store.page("/stores", &session).await, "S1/1")[1], "online");
         old_reports_say_nothing(&store);
 

@@ -91,6 +91,10 @@ fn an_exempt_buyer_pays_no_tax_and_the_receipt_says_why() {
 {"do":"park","name":"school"}
 {"do":"recall","expect":{"due":"10.00"}}
 {"do":"pay","id":"sold","tender":"cash","amount":"10.00","expect":{"receipt.lines.0.vat_rate":"none","receipt.tax.exemption":{"reason":"ST-119.1 778","by":"cashier"},"receipt.tax.taxes.0":{"name":"State","rate":"4","base":"0.00","amount":"0.00","exempt":"10.00"}}}
+{"do":"sell","code":"SODA","expect":{"due":"2.17"}}
+{"do":"exchange","of":"@sold","lines":[]}
+{"do":"cancel_exchange","expect":{"due":"2.17"}}
+{"do":"cancel"}
 {"do":"return","of":"@sold","lines":[],"tender":"cash","expect":{"receipt.total":"10.00","receipt.tax.exemption.reason":"ST-119.1 778"}}
 {"do":"card","number":"7001"}
 {"do":"sell","code":"SODA","expect":{"due":"1.99"}}

@@ -27,6 +27,7 @@ use messages::v1::receipt::Receipt;
 use sea_orm::{DatabaseTransaction, DbErr};
 use tokio::sync::watch;
 
+use crate::cash::drawers::DrawerId;
 use crate::{cashier_actions, today};
 use batch::{LedgerBatch, ReceiptBody};
 use check::InvalidDocument;
@@ -82,7 +83,11 @@ impl TradeLedger {
             outcomes.push(outcome);
         }
 
+        let closed_drawers = std::mem::take(&mut batch.closed_drawers);
         batch.write(transaction, tills).await?;
+        for drawer in &closed_drawers {
+            shifts::expect_unreported_cash(transaction, drawer).await?;
+        }
         let applied = documents.iter().zip(&outcomes).filter(|(_, outcome)| matches!(outcome, ApplyOutcome::Applied));
         cashier_actions::write(transaction, &Vec::from_iter(applied.filter_map(|(it, _)| it.decoded().ok()))).await?;
         if self.relay {
@@ -117,6 +122,9 @@ impl TradeLedger {
 
         match document {
             Document::ReceiptClosed(receipt) => {
+                if tills.is_shift_over(receipt) {
+                    batch.closed_drawers.insert(DrawerId::of(&receipt.store, receipt.till, receipt.shift));
+                }
                 tills.receipt_closed(receipt);
                 batch.closed(receipt, ReceiptBody::AsReceived(received));
             }
@@ -136,6 +144,7 @@ impl TradeLedger {
             }
             Document::ShiftClosed(closed) => {
                 tills.shift_closed(closed);
+                batch.closed_drawers.insert(DrawerId::of(&closed.store, closed.till, closed.totals.shift));
                 return shifts::closed(transaction, closed.as_ref().clone()).await;
             }
             Document::CashMoved(moved) => return shifts::cash_moved(transaction, received.id, moved.clone()).await,

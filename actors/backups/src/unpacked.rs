@@ -6,9 +6,12 @@ use std::path::{Path, PathBuf};
 use anyhow::Context;
 use chrono::NaiveDateTime;
 use clap::Args;
+use db::database::Location;
+use migrations::ServerMigrator;
 use runtime::clock::{Clock, MINUTE_MS};
 
 use crate::machine::SETTINGS_FOLDER;
+use crate::manifest::{BackupLabel, open_to_read};
 use crate::manifest::{LABEL_FILE, LIST_FILE};
 use crate::repository::{BackupPlace, NamedBackup, RecoveryKey, Repository, RepositoryError, S3Bucket};
 use crate::setup;
@@ -57,6 +60,24 @@ impl UnpackedBackup {
     /// Only the backup of a folder from the first run or from `join` has its settings.
     pub fn has_settings(&self) -> bool {
         self.folder.join(SETTINGS_FOLDER).is_dir()
+    }
+
+    /// Names the program that has made it, if this one could not open its servers' databases.
+    pub async fn later_software(&self) -> Option<String> {
+        let label = BackupLabel::read(&self.folder).ok()??;
+        for folder in label.nodes.values() {
+            for name in ["hq.sqlite", "store.sqlite"] {
+                let Ok(database) = open_to_read(&Location::File(self.folder.join(folder).join(name))).await else {
+                    continue;
+                };
+                let is_later = db::database::is_from_later_version::<ServerMigrator>(&database).await;
+                database.close().await.ok();
+                if is_later {
+                    return Some(label.software);
+                }
+            }
+        }
+        None
     }
 
     /// When the backup was made, in Unix milliseconds.

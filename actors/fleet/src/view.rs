@@ -75,6 +75,7 @@ pub enum FaultKind {
     BackupFailed,
     BackupOld,
     BackupLocal,
+    StoreDamaged,
     TillDamaged,
     PortBusy,
     ServerRevoked,
@@ -106,6 +107,7 @@ impl FaultKind {
             | FaultKind::ClockWrong
             | FaultKind::ClockLeapt
             | FaultKind::BackupFailed
+            | FaultKind::StoreDamaged
             | FaultKind::TillDamaged
             | FaultKind::PortBusy
             | FaultKind::ServerRevoked

@@ -257,6 +257,9 @@ pub enum AccountsAction {
         /// Days of validity; as in the till settings if omitted.
         #[arg(long, default_value = "")]
         valid_days: String,
+        /// Book their value as an expense, because nobody pays for them.
+        #[arg(long)]
+        given_away: bool,
         #[arg(long)]
         by: String,
         #[command(flatten)]
@@ -319,9 +322,9 @@ async fn run(action: AccountsAction) -> anyhow::Result<()> {
             change::budget(&output.at, campaign, asset.unwrap_or_default(), most.as_deref()).await
         }
         AccountsAction::Budget { output, .. } => show::budgets(&output).await,
-        AccountsAction::IssueGift { label, count, prefix, value, valid_days, by, at } => {
+        AccountsAction::IssueGift { label, count, prefix, value, valid_days, given_away, by, at } => {
             let batch = GiftCardBatch::read(&label, &prefix, &count, &value, &valid_days)?;
-            change::issue_gift(&at, batch, by).await
+            change::issue_gift(&at, GiftCardBatch { is_given_away: given_away, ..batch }, by).await
         }
         AccountsAction::Restored { at } => book::restored(&at).await,
         AccountsAction::Export { file, at } => book::export(&file, &at).await,

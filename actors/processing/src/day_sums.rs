@@ -19,6 +19,7 @@ use sea_orm::{DatabaseTransaction, DbErr, FromQueryResult, Value};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
+use crate::desk::gift::GIVEN_AWAY_TENDER;
 use crate::desk::import::IMPORTED_TENDER;
 use crate::desk::words::{MONEY_ASSET, day_paid};
 use crate::ledger_writer::LedgerHandle;
@@ -119,6 +120,9 @@ impl BlockSums {
         let (kind, amount) = match other.kind() {
             Some(AccountKind::TenderIn) if other.node() == 0 && other.owner() == IMPORTED_TENDER => {
                 (MoveKind::Opening, -gained)
+            }
+            Some(AccountKind::TenderIn) if other.node() == 0 && other.owner() == GIVEN_AWAY_TENDER => {
+                (MoveKind::Correction, gained)
             }
             Some(AccountKind::TenderIn) if other.node() == 0 => (MoveKind::PaidOutside, gained),
             Some(AccountKind::Redeemed) if other.node() == 0 => (MoveKind::SpentOutside, -gained),

@@ -93,7 +93,7 @@ async fn render(page: &UpgradesPage, flash: Flash) -> HttpResult {
         machines.live = Some("machines");
         sections.extend([stages, machines]);
     }
-    sections.push(release_section(l10n, &releases)?);
+    sections.push(release_section(page, &releases)?);
     if !releases.is_empty() {
         let form = |action| Form::post("", PATH, vec![action]);
         if overview.rollout.as_ref().is_none_or(|rollout| rollout.phase != RolloutPhase::Running) {
@@ -139,10 +139,17 @@ struct UploadForm<'a> {
     address: &'a str,
 }
 
-fn release_section(l10n: &Localizer, releases: &[SignedManifest]) -> Result<Section, HttpError> {
+fn release_section(page: &UpgradesPage, releases: &[SignedManifest]) -> Result<Section, HttpError> {
+    let l10n = &page.l10n;
+    let own_keys = page.own_machine.as_ref().map(|own| pinned_keys(&own.keys_file));
+    let key = |release: &&SignedManifest| {
+        let cell = Cell::text(format!("{:.12}…", release.key));
+        let is_unknown = own_keys.as_ref().is_some_and(|keys| !release.is_signed_by(keys));
+        if is_unknown { cell.tone("bad").note(l10n.tr("release-key-unknown")) } else { cell }
+    };
     let table = TableOf::new(l10n.tr("releases-title"), releases)
         .text(l10n.tr("column-version"), |release| Cell::text(release.version).note(&release.platform))
-        .text(l10n.tr("field-release-key"), |release| format!("{:.12}…", release.key))
+        .text(l10n.tr("field-release-key"), key)
         .number(l10n.tr("column-mib"), |release| l10n.count(release.bytes.div_ceil(MIB)))
         .or(l10n.tr("releases-none"));
     let note = l10n.tr_with("releases-note", [("version", running_version().to_string().into())]);
@@ -287,6 +294,18 @@ async fn contribute(page: Page<(), RolloutWatcher>, topic: Rc<PageTopic>) -> Con
         return Ok(Contribution::default());
     }
     let stored = rollouts::current(&page.database.reader).await.map_err(HttpError::internal)?;
+    let had = stored.as_ref().filter(|stored| stored.rollout.phase == RolloutPhase::Finished).and_then(|stored| {
+        let has_own = stored.rollout.stores.keys().eq([&page.own_machine.as_ref()?.store]);
+        Some(stored.rollout.plan.version).filter(|version| has_own && *version > running_version())
+    });
+    let behind = had.map(|version| InboxEntry {
+        tone: StatusTone::Warning,
+        icon: "download",
+        title: page.l10n.tr_with("single-behind", [("version", version.to_string().into())]),
+        place: page.tr("upgrades-title"),
+        advice: page.tr("advice-behind"),
+        action: Some(PageLink::new(page.tr("upgrades-title"), PATH)),
+    });
     let halted = stored.filter(|stored| stored.rollout.phase.has_halted());
     let entry = halted.map(|stored| InboxEntry {
         tone: StatusTone::Bad,
@@ -296,5 +315,5 @@ async fn contribute(page: Page<(), RolloutWatcher>, topic: Rc<PageTopic>) -> Con
         advice: progress::advice(&page.l10n, &stored.rollout),
         action: Some(PageLink::new(page.tr("upgrades-title"), PATH)),
     });
-    Ok(Contribution { inbox: Vec::from_iter(entry), ..Contribution::default() })
+    Ok(Contribution { inbox: Vec::from_iter(entry.or(behind)), ..Contribution::default() })
 }

@@ -92,7 +92,7 @@ impl Till {
             till_state.commit_if_any(TillChanges::of(till_state.decide(&rounding)?)).await?;
         }
 
-        check_refund_to_cards(till_state, &found.receipt, &parts).await?;
+        check_refund_to_cards(till_state, &found, &parts).await?;
         let permitted = permit_other_way(till_state, Some(&found.receipt), &refundable, &parts).await?;
         let permitted = permitted.and(check_cashier_limits(till_state, &settlement.movements).await?);
         till_state.commit_if_any(permitted).await?;
@@ -147,7 +147,7 @@ impl Till {
         let refundable = self.refundable(found).await?;
         let parts = plan_refund(&self.till_state, found, &refundable, &mut draft, kind).await?;
         if purpose == ReturnPurpose::Refund {
-            check_refund_to_cards(&self.till_state, &found.receipt, &parts).await?;
+            check_refund_to_cards(&self.till_state, found, &parts).await?;
         }
         self.participants
             .change(&mut self.till_state, ReceiptHook::Refunding { sale: &found.receipt, purpose })

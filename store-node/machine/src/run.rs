@@ -2,6 +2,7 @@
 
 mod busy_ports;
 mod damage_notice;
+mod failed_starts;
 mod first_run;
 mod hosted;
 mod refill;
@@ -35,7 +36,6 @@ use rollout::local::relay::StoreRelay;
 use rollout::local::trial::{self, SwitchOrder, TrialVerdict};
 use rollout::local::{LocalInstallation, WayBack};
 use runtime::clock::ClockGuard;
-use runtime::concerns::Concern;
 use runtime::logging::{self, LogForm, LogTo};
 use runtime::node::Node;
 use runtime::node_lock::{ClaimError, NodeLock};
@@ -187,7 +187,7 @@ async fn run_nodes(
         let own = HqSettings { first_run: first_run.clone(), sections, ..own };
         if let Err(error) = running.add_head_office(&settings, own).await {
             busy_ports.note(&error, &listen);
-            let is_damaged = hosted::is_damage(&error);
+            let is_damaged = failed_starts::is_damage(&error);
             sell_despite(error, "the head office", &settings, with_screen)?;
             if is_damaged {
                 running.damage_notice = damage_notice::serve(&listen).await;
@@ -222,11 +222,8 @@ async fn run_nodes(
     if let Some(own) = settings.own_server()
         && let Err(error) = running.add_server(&settings, own).await
     {
-        if busy_ports.note(&error, &settings.listen)
-            && let Some(server) = &running.server
-        {
-            server.handle().node.concerns().set(Concern::PortBusy, Some(settings.listen.clone()));
-        }
+        let is_port_busy = busy_ports.note(&error, &settings.listen);
+        running.report_failed_server(&error, is_port_busy.then_some(&settings.listen));
         sell_despite(error, "the store server", &settings, with_screen)?;
     }
     if let Some(own) = settings.own_print()
@@ -238,15 +235,9 @@ async fn run_nodes(
     let site = running.add_touch_server(&settings).await;
     if let Some(own) = settings.own_till()
         && let Err(error) = running.add_till(&settings, own, &quit, site.clone()).await
+        && (with_screen || trial::is_on_trial() || !running.report_damaged_till(&error, &settings, own))
     {
-        // The other tills and the pages go on, and the inbox says how to repair it.
-        let server =
-            running.server.as_ref().filter(|_| hosted::is_damage(&error) && !with_screen && !trial::is_on_trial());
-        let Some(server) = server else { return Err(error) };
-        tracing::error!(error = format!("{error:#}"), "the till is damaged; `store-node repair` mends it");
-        let name = format!("{}/{}", settings.store, own.number);
-        server.handle().node.concerns().set(Concern::TillDamaged, Some(name.clone()));
-        running.hosted.damaged_beside = Some(name);
+        return Err(error);
     }
     if let (Some(first_run), Some(office), Some(server)) = (&first_run, &running.hq, &running.server) {
         first_run::announce(first_run, office.handle(), server.handle(), &settings, running.touch.as_ref());
@@ -260,7 +251,7 @@ async fn run_nodes(
         never = running.hosted.follow(&settings, &running.links, site, server) => match never {},
         _ = quits.wait_for(|left| *left) => "the cashier left",
         signal = &mut stop_signal => signal?,
-        () = busy_ports.freed(running.till.as_ref()), if machine.is_some() => {
+        () = busy_ports.freed(&running.links.roster), if machine.is_some() => {
             end = RunEnd::Again;
             "a port is free again"
         }

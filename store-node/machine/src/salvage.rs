@@ -11,7 +11,7 @@ use db::Executor;
 use db::database::{Database, Location};
 use domain::ids::{ReceiptId, StoreId, TillAddress, TillId};
 use link::apply::{self, Apply, ApplyOutcome};
-use link::gaps::{DocumentCopy, StoredDocuments};
+use link::gaps::{DocumentCopy, StoredDocuments, StoredPosition};
 use messages::v1::document::Document;
 use messages::v1::receipt::Receipt;
 use migrations::{ServerMigrator, TillMigrator};
@@ -82,7 +82,7 @@ pub async fn take_from(settings: &StoreSettings, folder: &Path) -> anyhow::Resul
     Ok(report.join("\n") + "\n")
 }
 
-/// Servers come first, because only they keep shifts and cash movements.
+/// Servers come first, because they have all shifts and cash movements that were sent.
 fn sources_in(data: &Path, store: &StoreId) -> Vec<SourceFile> {
     let servers = [nodes::server_file(data, store), data.join("hq").join(DATABASE_FILE), data.join(DATABASE_FILE)];
     let mut sources = Vec::from_iter(servers.map(|path| SourceFile { path, till: None }));
@@ -121,6 +121,9 @@ async fn take_file(
     let mut tally = SalvageTally::default();
     for till in &tills {
         take_till(&transaction, stored, &opened.reader, till, &mut tally).await?;
+        if source.till.is_some() {
+            take_unsent_shifts(&transaction, &opened, till).await?;
+        }
     }
     opened.close().await?;
     ensure!(
@@ -161,6 +164,36 @@ async fn take_till(
                 ApplyOutcome::Applied => tally.taken.push(describe(receipt, "")),
                 ApplyOutcome::Duplicate => tally.known += 1,
                 ApplyOutcome::Park { .. } | ApplyOutcome::Unsupported => tally.clashing.push(copy),
+            }
+        }
+    }
+}
+
+/// A till keeps its shifts only until they are sent. One that the store knows is left alone, because the till that has
+/// replaced this one may have gone on with it.
+async fn take_unsent_shifts(
+    transaction: &DatabaseTransaction,
+    source: &Database,
+    till: &TillAddress,
+) -> Result<(), DbErr> {
+    let mut new_shift = None;
+    let mut sequence = 0;
+    loop {
+        let unsent = link::outbox::unconfirmed_after(&source.reader, sequence).await?;
+        let Some(last) = unsent.last() else { return Ok(()) };
+        sequence = last.place.sequence;
+        for sent in unsent.into_iter().map(|numbered| numbered.document) {
+            let Ok(document) = Document::from_body(sent.type_id, &sent.body) else { continue };
+            let shift = match &document {
+                Document::ShiftOpened(opened) => opened.shift,
+                Document::CashMoved(moved) if new_shift == Some(moved.shift) => moved.shift,
+                Document::ShiftClosed(closed) if new_shift == Some(closed.totals.shift) => closed.totals.shift,
+                _ => continue,
+            };
+            let position = StoredPosition::default();
+            let copy = DocumentCopy { id: sent.id, created_ms: sent.created_ms, document, position };
+            if take_copy(transaction, &copy, till).await? == ApplyOutcome::Applied {
+                new_shift = Some(shift);
             }
         }
     }

@@ -50,7 +50,7 @@ impl DrawerId {
         (drawer_key(id.till, id.shift) == key).then_some(id)
     }
 
-    pub(super) fn values(&self) -> [Value; 3] {
+    pub(crate) fn values(&self) -> [Value; 3] {
         [self.store.as_str().into(), self.till.into(), self.shift.into()]
     }
 

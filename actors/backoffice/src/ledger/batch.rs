@@ -21,6 +21,7 @@ use super::parked::ParkedChanges;
 use super::returned::ReturnChanges;
 use super::stored_sequence;
 use super::tills::TillStates;
+use crate::cash::drawers::DrawerId;
 use crate::misdated::doubted;
 use crate::totals::{DayTotals, deposit_items};
 use crate::voids::{self, VOIDED_LINE};
@@ -51,6 +52,8 @@ pub(super) struct LedgerBatch<'a> {
     returned: ReturnChanges<'a>,
     marks: MarkChanges,
     parked: ParkedChanges,
+    /// The batch has the closing of these drawers, or a receipt that comes after it.
+    pub(super) closed_drawers: BTreeSet<DrawerId>,
 }
 
 impl<'a> LedgerBatch<'a> {

@@ -2,13 +2,17 @@
 
 use chrono::{DateTime, FixedOffset};
 use db::{QueryExt, SelectExt};
+use domain::money::Money;
 use domain::word::word_of;
 use link::apply::ApplyOutcome;
 use messages::codec::to_body;
-use messages::v1::document::{CashMoved, ShiftClosed, ShiftOpened};
+use messages::v1::document::{CashMoved, ShiftClosed, ShiftOpened, ShiftTotals};
 use migrations::trade::{cash_movement, shift};
-use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, NotSet, QueryFilter, Set};
+use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, FromQueryResult, NotSet, QueryFilter, Set};
 use uuid::Uuid;
+
+use crate::cash::drawers::{DrawerId, closed_by};
+use crate::cash::postings::follow_moved_drawer;
 
 fn offset(at: DateTime<FixedOffset>) -> i64 {
     i64::from(at.offset().local_minus_utc())
@@ -90,6 +94,37 @@ pub(super) async fn closed(transaction: &DatabaseTransaction, closed: ShiftClose
         shift::Entity::insert(row).execute(transaction).await?;
     }
     Ok(ApplyOutcome::Applied)
+}
+
+#[derive(FromQueryResult)]
+struct StoredTakings {
+    receipts: i64,
+    cash: i64,
+}
+
+/// A Z report lacks the receipts that were salvaged from another disk, although their cash was in the drawer.
+pub(super) async fn expect_unreported_cash(transaction: &DatabaseTransaction, drawer: &DrawerId) -> Result<(), DbErr> {
+    let Some(stored) = drawer.shift(transaction).await? else { return Ok(()) };
+    let Some(closed) = closed_by(&stored) else { return Ok(()) };
+    let select = "SELECT CAST(SUM(receipts) AS BIGINT) AS receipts, CAST(SUM(cash) AS BIGINT) AS cash \
+                  FROM sales_shift WHERE store = $1 AND till = $2 AND shift = $3 GROUP BY shift";
+    let takings = db::sql(select, drawer.values()).fetch_rows::<StoredTakings>(transaction).await?.pop();
+    let reported = (closed.totals.sales_count + closed.totals.returns_count).cast_signed();
+    let Some(takings) = takings.filter(|takings| takings.receipts > reported) else { return Ok(()) };
+
+    let ShiftTotals { cash_expected, float, cash_in, cash_out, .. } = closed.totals;
+    let unreported = Money::from_minor(takings.cash) - (cash_expected - float - cash_in + cash_out);
+    if unreported.is_zero() {
+        return Ok(());
+    }
+    // Without a count, the drawer is taken to hold what is expected.
+    let changes = if closed.not_counted {
+        shift::ActiveModel { counted: Set(Some((closed.counted + unreported).minor())), ..Default::default() }
+    } else {
+        shift::ActiveModel { over_short: Set(Some((closed.over_short - unreported).minor())), ..Default::default() }
+    };
+    update_shift(transaction, &stored, changes).await?;
+    follow_moved_drawer(transaction, drawer).await
 }
 
 /// Writes the columns that are set in `changes`, except those of the key.

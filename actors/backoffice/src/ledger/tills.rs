@@ -53,6 +53,14 @@ impl TillStates {
         self.states.get(&(store.to_owned(), till.into())).is_some_and(|state| state.shift > 0)
     }
 
+    pub(super) fn is_shift_over(&self, receipt: &Receipt) -> bool {
+        let shift = i64::from(receipt.shift);
+        let state = self.states.get(&(receipt.store.as_str().to_owned(), receipt.till.0.into()));
+        state.is_some_and(|state| {
+            state.shift > 0 && (shift < state.shift || (shift == state.shift && !state.shift_open))
+        })
+    }
+
     fn state_mut(&mut self, store: &str, till: u32) -> &mut Model {
         let key = (store.to_owned(), i64::from(till));
         self.changed.insert(key.clone());

@@ -14,7 +14,7 @@ use domain::ids::{StoreId, TillAddress, TillId};
 use domain::money::Money;
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
 use messages::v1::receipt::{ClockNote, Receipt};
-use runtime::clock::{Clock, WallTime};
+use runtime::clock::{Clock, ClockGuard, WallTime};
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
 use sea_orm::{DatabaseTransaction, DbErr, FromQueryResult, Value};
@@ -117,8 +117,38 @@ async fn follows_same_leap(db: &dyn Executor, receipt: &Receipt, leap: i64) -> R
 
 /// Receipts from the future would look right once their day has come, so the head office notes them while it can tell.
 pub fn watcher(database: Database, clock: Clock) -> ChildSpec<PeriodicTask> {
-    let note = async move || note_future(&database, &clock).await;
+    let note = async move || {
+        if let Some(leap) = ClockGuard::confirmed_leap_ms() {
+            confirm_own_leap(&database, leap).await?;
+        }
+        note_future(&database, &clock).await
+    };
     PeriodicTask::spec("trade/future-receipts", Duration::ZERO, FUTURE_CHECK_INTERVAL, note)
+}
+
+/// The tills on the head office's own machine may make no receipt that tells of a confirmation.
+async fn confirm_own_leap(database: &Database, leap: i64) -> Result<(), DbErr> {
+    let select = "SELECT store, till, sequence FROM doubted_receipt WHERE leap = $1 LIMIT 1";
+    let Some(doubted) = db::sql(select, [leap.into()]).fetch_rows::<DoubtedReceipt>(&database.reader).await?.pop()
+    else {
+        return Ok(());
+    };
+    let (Ok(store), Ok(till)) = (StoreId::new(&doubted.store), doubted.till.try_into().map(TillId)) else {
+        return Ok(());
+    };
+    let transaction = database.begin().await?;
+    let key = ReceiptKey::Number { till: TillAddress { store, till }, sequence: doubted.sequence };
+    if let Some(receipt) = trade::receipts::find(&transaction, &key).await?.and_then(|stored| stored.decode().ok()) {
+        confirm(&transaction, &receipt, leap).await?;
+    }
+    transaction.commit().await
+}
+
+#[derive(FromQueryResult)]
+struct DoubtedReceipt {
+    store: String,
+    till: i64,
+    sequence: i64,
 }
 
 pub async fn note_future(database: &Database, clock: &Clock) -> Result<(), DbErr> {

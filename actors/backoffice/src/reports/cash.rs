@@ -63,7 +63,7 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
                 add_row(local(closed.at), "counted", operator, closed.counted.minor(), pieces(&closed.pieces));
             }
             let allowed = closed.approver.map(|approver| format!("allowed by {approver}")).unwrap_or_default();
-            add_row(local(closed.at), "over_short", operator, closed.over_short.minor(), allowed);
+            add_row(local(closed.at), "over_short", operator, shift.over_short.unwrap_or_default(), allowed);
         }
     }
 

@@ -52,6 +52,7 @@ bad-backup-early = all backups are from later times: { $times }
 bad-backup-damaged = the file { $file } is missing or damaged, and nothing was restored; try an earlier backup: { $times }
 bad-backup-damaged-all = the file { $file } is missing or damaged, and nothing was restored; this place has no backup of an earlier minute
 bad-backup-place = the backups cannot be read: { $why }
+bad-backup-later = a later version ({ $software }) has made this backup; install that version, and try again
 bad-backup-too-long = this is too long
 bad-backup-time = choose a day and a time
 ready-backups = Where should backups go? Until you say, they stay on this computer and would be lost with it.

@@ -49,6 +49,9 @@ pub enum RestoreFailure {
         file: String,
         times: Vec<NaiveDateTime>,
     },
+    LaterVersion {
+        software: String,
+    },
     /// It gives the reason in English.
     Unreadable(String),
 }
@@ -106,6 +109,9 @@ impl RestoreFailure {
             }
             RestoreFailure::Damaged { file, times } => {
                 validation_error!("until", "bad-backup-damaged", file = file, times = list(times))
+            }
+            RestoreFailure::LaterVersion { software } => {
+                validation_error!("place", "bad-backup-later", software = software)
             }
             RestoreFailure::Unreadable(why) => validation_error!("place", "bad-backup-place", why = why),
         }

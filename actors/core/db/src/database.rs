@@ -255,16 +255,20 @@ async fn pending_steps<M: NodeSchema>(pool: &DatabaseConnection) -> Result<usize
     Ok(M::get_pending_migrations_read_only(pool).await.map_err(explain_unknown_step)?.len())
 }
 
+/// Tells whether a later version has changed the schema, so that this one cannot open it.
+pub async fn is_from_later_version<M: NodeSchema>(pool: &DatabaseConnection) -> bool {
+    M::get_pending_migrations_read_only(pool).await.is_err_and(|error| is_unknown_step(&error))
+}
+
 /// The library reports a step of a later version as a missing file.
+fn is_unknown_step(error: &DbErr) -> bool {
+    matches!(error, DbErr::Custom(text) if text.contains("has been applied but its file is missing"))
+}
+
 fn explain_unknown_step(error: DbErr) -> DbErr {
     let advice =
         "it is from a later version: install that version, or see \"Upgrade and go back\" in docs/guides/operations.md";
-    match error {
-        DbErr::Custom(text) if text.contains("has been applied but its file is missing") => {
-            DbErr::Custom(advice.to_owned())
-        }
-        other => other,
-    }
+    if is_unknown_step(&error) { DbErr::Custom(advice.to_owned()) } else { error }
 }
 
 /// Replaces SQLite's errors about a cut or overwritten file with advice.

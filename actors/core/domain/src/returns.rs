@@ -40,7 +40,7 @@ pub use repricing::{SaleTerms, SoldBasket};
 pub enum ReturnReason {
     DoesNotFit,
     ChangedMind,
-    /// The goods do not go back into stock.
+    /// The goods are written off.
     Faulty,
     OtherReason,
 }
@@ -138,13 +138,12 @@ impl SoldLine {
         let mut sum = Money::ZERO;
         let mut before = Money::ZERO;
         let mut parts = Vec::new();
-        let has_coupon = self.off.iter().any(|off| off.by == OffBy::MakerCoupon);
         for (place, off) in self.off.iter().enumerate() {
             sum += off.amount;
-            // The tax of a line with a coupon follows from its shelf price, so the parts must explain that exactly.
-            let is_exact = has_coupon && place + 1 == self.off.len() && off.by != OffBy::Points;
+            // The last part takes the odd pennies, so that the parts explain the shelf price exactly.
+            let is_last = place + 1 == self.off.len() && off.by != OffBy::Points;
             let so_far = match off.by {
-                by if by == OffBy::Rounding || is_exact => self.all_off_up_to(to, sum) - self.all_off_up_to(from, sum),
+                by if by == OffBy::Rounding || is_last => self.all_off_up_to(to, sum) - self.all_off_up_to(from, sum),
                 _ => self.up_to(to, sum) - self.up_to(from, sum),
             };
             if so_far != before {

@@ -231,6 +231,11 @@ pub(crate) async fn after(
     Ok(OutboxPage { documents, is_all: false })
 }
 
+/// Lists a batch of the documents after `sequence` that the node above has not confirmed.
+pub async fn unconfirmed_after(db: &DatabaseConnection, sequence: u64) -> Result<Vec<NumberedDocument>, DbErr> {
+    Ok(after(db, sequence, 0, BATCH_DOCUMENTS_MAX, BATCH_BYTES_MAX).await?.documents)
+}
+
 fn pending_after(sequence: u64, documents_max: usize) -> Result<Select<outbox::Entity>, DbErr> {
     Ok(outbox::Entity::find()
         .filter(outbox::Column::Channel.eq(i32::from(DOCUMENTS)))

@@ -2,7 +2,7 @@
 
 use devices::fiscal::is_test_storage;
 use domain::customer::is_id;
-use domain::dish::ReceiptCheck;
+use domain::dish::{DishRole, ReceiptCheck};
 use domain::fiscal_code::FiscalCode;
 use domain::money::Money;
 use domain::quantity::Quantity;
@@ -244,7 +244,9 @@ fn withheld_for_points(slip: &SlipData<'_>) -> String {
 }
 
 fn is_simple(line: &ReceiptLine) -> bool {
-    let is_one_piece = line.quantity == Quantity::ONE && line.unit.is_piece();
+    // The quantity of a refunded service charge only says how far it has come back.
+    let is_service = line.facts.dish.is_some_and(|dish| dish.role == DishRole::ServiceCharge);
+    let is_one_piece = is_service || (line.quantity == Quantity::ONE && line.unit.is_piece());
     is_one_piece && saving(line).is_zero() && !line.voided && line.deposit_of.is_none()
 }
 

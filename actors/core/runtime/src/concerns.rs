@@ -35,6 +35,8 @@ pub enum Concern {
     UpgradeStopped,
     /// Another program has the port to which tills link. The detail has the address.
     PortBusy,
+    /// The store server in the head office's process cannot open its database.
+    StoreDamaged,
 }
 
 /// Gives the detail of a concern while it lasts.

@@ -325,6 +325,8 @@ loaded-none = No gift card or voucher has money on it.
 gift-change = Issue and block
 gift-issue = Issue cards
 gift-issue-note = Cards without a value are loaded when they are sold at a till.
+gift-given-away = Given away
+gift-given-away-help = Their value is an expense. Otherwise the books expect somebody to pay it outside the tills.
 gift-block = Block a card
 
 ## Refusals. The statement for programs has the first five as well: the English ones stay as they are

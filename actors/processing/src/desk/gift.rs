@@ -26,6 +26,8 @@ pub const LABEL_BYTES_MAX: usize = 60;
 pub const VALID_DAYS_MAX: i32 = 3_660;
 /// Prefix of the names of cards; the label follows.
 pub const NAME: &str = "Gift card ";
+/// Cards that are given away are loaded from this tender, which no till has.
+pub(crate) const GIVEN_AWAY_TENDER: u64 = 1_001;
 
 #[derive(Clone, Debug)]
 pub struct GiftCardBatch {
@@ -36,6 +38,8 @@ pub struct GiftCardBatch {
     pub value: i64,
     /// None: as the chain's gift card rules say.
     pub valid_days: Option<i32>,
+    /// Nobody has paid for their value, so it is an expense.
+    pub is_given_away: bool,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -103,7 +107,14 @@ impl GiftCardBatch {
 
         let label = label.to_owned();
         let prefix = prefix.to_owned();
-        Ok(GiftCardBatch { label, prefix, count: count.ok_or(GiftError::Count)?, value, valid_days })
+        Ok(GiftCardBatch {
+            label,
+            prefix,
+            count: count.ok_or(GiftError::Count)?,
+            value,
+            valid_days,
+            is_given_away: false,
+        })
     }
 
     /// The tills sell and take only cards with the chain's prefix, if it has one.
@@ -167,7 +178,8 @@ pub fn issue(
             let account = AccountId::wallet(AccountKind::Gift, MONEY_ASSET, owner);
             let last_day = |days: i32| now.shown_day.saturating_add(days);
             let lot = batch.valid_days.map(|days| LotTerms { expires_on: last_day(days), ..LotTerms::NONE });
-            let what = DeskAction::TopUp { account, amount: batch.value, tender: 0, lot };
+            let tender = if batch.is_given_away { GIVEN_AWAY_TENDER } else { 0 };
+            let what = DeskAction::TopUp { account, amount: batch.value, tender, lot };
             let operation = new_operation();
             submit(root, operation, by.clone(), what.clone(), now)?;
             load = Some(DeskRequest { operation, by: by.clone(), reference: 0, what });

@@ -115,6 +115,7 @@ fn forms(l10n: &Localizer) -> Vec<Form> {
                 field("count", "field-count", FieldKind::Whole).with("100"),
                 field("value", "field-value", FieldKind::Amount).with(domain::money::Money::ZERO.to_string()),
                 field("valid_days", "field-valid-days", FieldKind::Whole).optional(),
+                field("given_away", "gift-given-away", FieldKind::Flag).help(l10n.tr("gift-given-away-help")),
             ]),
         Form::post(l10n.tr("gift-block"), PATH, vec![block]).fields(vec![number]),
     ]
@@ -131,6 +132,7 @@ pub(super) struct GiftCardForm {
     count: String,
     value: String,
     valid_days: String,
+    given_away: String,
 }
 
 pub(super) async fn change(
@@ -163,6 +165,7 @@ async fn issue_all(page: &Page<ChangeAccounts, AccountsState>, sent: &GiftCardFo
     let value = plain_amount(&sent.value, page.l10n.decimal_mark());
     let batch = GiftCardBatch::read(&sent.label, &sent.prefix, &sent.count, &value, &sent.valid_days)
         .map_err(|error| rule_refusal(&page.l10n, &error))?;
+    let batch = GiftCardBatch { is_given_away: !sent.given_away.is_empty(), ..batch };
     batch.check_life(&page.site.directory()).map_err(|invalid| web::forms::refuse_value(&page.l10n, &invalid))?;
 
     let person = operator_of(page);

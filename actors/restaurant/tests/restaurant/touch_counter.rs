@@ -60,6 +60,9 @@ fn a_coffee_to_go_takes_two_taps_and_the_guest_chooses_a_tip_on_the_display() {
         assert_eq!(receipts, ["takeaway 160.00 0.00", "takeaway 120.00 0.00", "counter 200.00 10.00"]);
         evening.cafe.printed(3).await;
 
+        evening.taps(&["Espresso", "Orders"], "104").await;
+        evening.tablet.browser.holds("document.querySelector('.bar nav .count')?.textContent === '1'").await;
+
         let code = pairings.make_code(ScreenRole::SelfCheckout, TimeDelta::minutes(10)).expect("a code");
         evening.tablet.pair(&format!("http://{}/?code={code}", evening.server.address)).await;
         evening.taps(&["Start", "Grill"], "Burger").await;

@@ -46,6 +46,7 @@ single-stopped = The upgrade to { $version } was stopped
 single-failed = The upgrade to { $version } has failed
 single-unproven = No machine took version { $version }
 single-finished = Version { $version } is installed
+single-behind = This computer is older than version { $version }, which the shop had
 advice-running = Each store’s server goes first. Its tills follow between shifts.
 advice-patience = This stage waits for late machines until { $time }.
 advice-soaking = This stage is done. The next one opens at { $time }.
@@ -53,7 +54,9 @@ advice-stopped = No further machine switches until you resume.
 advice-failed = No further machine switches. Fix the cause and resume, or roll out another version.
 advice-unproven = If you resume, the next stage opens without this test.
 advice-finished = Machines that were late still get it, until you stop.
+advice-behind = It gets that version between two shifts, if it knows the release’s key. Otherwise run your supplier’s newest installer.
 inbox-halted = An upgrade has stopped
+release-key-unknown = This computer does not know this key, and will not install it
 
 upgrade-lost = Silent since the switch
 upgrade-went-back = Went back

@@ -97,11 +97,17 @@ pub(super) fn summary(l10n: &Localizer, site: &Site, overview: &RolloutOverview)
     }
 
     let is_cut = overview.machines.len() > ROWS_SHOWN;
+    // One store has no stages to speak of.
+    let stages = (1..=rollout.stage_count()).filter(|_| rollout.stores.len() > 1);
+    let is_older = |machine: &MachineStanding| machine.version.is_some_and(|runs| runs < rollout.plan.version);
+    let is_behind = rollout.phase == RolloutPhase::Finished
+        && overview.machines.iter().any(|machine| rollout.stores.keys().eq([&machine.node]) && is_older(machine));
+    let behind = || l10n.tr_with("single-behind", [("version", rollout.plan.version.to_string().into())]);
     let summary = RolloutSummary {
-        headline: headline(l10n, rollout),
-        tone,
-        advice: timed_advice(l10n, rollout, &site.clock),
-        stages: (1..=rollout.stage_count()).map(|stage| stage_bar(l10n, rollout, &overview.machines, stage)).collect(),
+        headline: if is_behind { behind() } else { headline(l10n, rollout) },
+        tone: if is_behind { "warning" } else { tone },
+        advice: if is_behind { l10n.tr("advice-behind") } else { timed_advice(l10n, rollout, &site.clock) },
+        stages: stages.map(|stage| stage_bar(l10n, rollout, &overview.machines, stage)).collect(),
         buttons: Form::post("", super::PATH, buttons).html(l10n)?,
         footnote: is_cut.then(|| l10n.tr_with("machines-cut", [("rows", ROWS_SHOWN.into())])),
     };
@@ -125,8 +131,9 @@ fn stage_bar(l10n: &Localizer, rollout: &Rollout, machines: &[MachineStanding], 
 
 pub(super) fn machines(l10n: &Localizer, site: &Site, overview: &RolloutOverview) -> Table {
     let directory = site.directory();
+    let has_stages = overview.rollout.as_ref().is_some_and(|rollout| rollout.stage_count() > 1);
     let name = |machine: &&MachineStanding| {
-        let stage = format!("{} {}", l10n.tr("field-stage"), machine.stage);
+        let stage = if has_stages { format!("{} {}", l10n.tr("field-stage"), machine.stage) } else { String::new() };
         let version = machine.version.map(String::from).unwrap_or_default();
         Cell::text(directory.node_name(&machine.node)).note(dotted(&[&stage, &version]))
     };

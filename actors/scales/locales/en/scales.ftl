@@ -181,6 +181,7 @@ labels-none = All labels are up to date.
 labels-next = Print the next sheet
 label-per-piece = each
 label-per-unit = per { $unit }
+label-plus-deposit = plus deposit
 labels-all = All labels
 labels-hung = Labels marked as replaced.
 labels-left = { $n ->

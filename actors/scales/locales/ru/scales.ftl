@@ -181,6 +181,7 @@ labels-none = Все ценники совпадают с ценами на ка
 labels-next = Напечатать следующий лист
 label-per-piece = за шт.
 label-per-unit = за { $unit }
+label-plus-deposit = плюс залог
 labels-all = Все ценники
 labels-hung = Ценники отмечены как заменённые.
 labels-left = Нужно заменить ценников: { $n }.

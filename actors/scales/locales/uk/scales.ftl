@@ -181,6 +181,7 @@ labels-none = Усі цінники збігаються з цінами на к
 labels-next = Надрукувати наступний аркуш
 label-per-piece = за шт.
 label-per-unit = за { $unit }
+label-plus-deposit = плюс застава
 labels-all = Усі цінники
 labels-hung = Цінники позначено як замінені.
 labels-left = Треба замінити цінників: { $n }.

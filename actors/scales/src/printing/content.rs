@@ -8,6 +8,7 @@ use domain::quantity::{Measure, Quantity, Unit};
 use domain::rounding::line_amount;
 use messages::v1::business::StoreProfile;
 use messages::v1::catalogue::Item;
+use web::components::dotted;
 use web::texts::{Language, Localizer};
 
 use crate::pages::TEXTS;
@@ -66,7 +67,7 @@ impl LabelWriter {
             name: item.name.clone(),
             code: item.code.0.clone(),
             price: if has_price { self.price(item.price) } else { String::new() },
-            unit: if has_price { self.unit_line(item) } else { String::new() },
+            unit: if has_price { self.details(item) } else { String::new() },
             printed_on: self.l10n.day(self.today),
             barcodes: barcodes(item),
         }
@@ -109,6 +110,13 @@ impl LabelWriter {
             amount => format!("{} {symbol}", self.l10n.number(&amount)),
         };
         Some(format!("{} {}", self.price(price.into()), self.l10n.tr_with("label-per-unit", [("unit", unit.into())])))
+    }
+
+    fn details(&self, item: &Item) -> String {
+        // The unit to compare by may follow a slash.
+        let contents = item.contents.as_deref().filter(|_| item.unit.is_piece()).and_then(|it| it.split('/').next());
+        let deposit = item.deposit.as_ref().map(|_| self.l10n.tr("label-plus-deposit"));
+        dotted(&[contents.unwrap_or_default().trim(), &self.unit_line(item), &deposit.unwrap_or_default()])
     }
 
     /// Packed goods, and those that are sold by the gram or the ounce, show a price to compare by.

@@ -12,6 +12,7 @@ use domain::receipt::off::OffBy;
 use domain::receipt::{Line, LineSource, OpenReceipt, ReceiptInput, ReceiptKind, ReceiptState};
 use domain::rights::RightRequest;
 use domain::sale_error::SaleError;
+use domain::tax::{ExemptBy, Exemption};
 use domain::tender::TenderKind;
 use messages::v1::receipt::ending;
 use messages::v1::settings::CashRules;
@@ -26,7 +27,7 @@ use crate::returns::{AS_PAID, ReturnPurpose, permit_refund, permit_return};
 use crate::sale::deferred::LinkedReceipt;
 use crate::sale::draft::ReceiptDraft;
 use crate::sale::goods;
-use crate::sale::promoting::carry_by_hand;
+use crate::sale::promoting::carry_discounts;
 use crate::sale::selling::identify;
 use crate::shift::staff::noted_grants;
 use crate::storage::store::TillChanges;
@@ -220,7 +221,12 @@ pub(crate) async fn cancel_exchange(till_state: &mut TillState) -> Result<TillRe
         // Its sums are final, and may hold discounts of the returned goods.
         return Err(refused(if sale.burn().is_some() { SaleError::PointsBurned } else { SaleError::PaymentBegun }));
     }
-    carry_by_hand(&mut draft, waiting.receipt.opening(), &[]).map_err(refused)?;
+    carry_discounts(&mut draft, waiting.receipt.opening(), &[]).map_err(refused)?;
+    // Nobody has approved it for this sale. A customer's own certificate stays with the customer.
+    let is_taken_over = |own: &Exemption| own.by == ExemptBy::Cashier && waiting.receipt.exemption() == Some(own);
+    if sale.exemption().is_some_and(is_taken_over) {
+        draft.decide(&ReceiptInput::Exempt(None)).map_err(refused)?;
+    }
     till_state.commit(TillChanges::of(draft.records)).await?;
     Ok(till_state.due_reply())
 }

@@ -72,7 +72,7 @@ impl Till {
         }
 
         let Till { till_state, accounts, .. } = self;
-        check_refund_to_cards(till_state, &found.receipt, &parts).await?;
+        check_refund_to_cards(till_state, &found, &parts).await?;
         let permitted = permitted.and(permit_other_way(till_state, Some(&found.receipt), &left, &parts).await?);
         let settlement = open_return_settlement(till_state, accounts, &found).await;
         let permitted = permitted.and(check_cashier_limits(till_state, &settlement.movements).await?);

@@ -29,7 +29,7 @@ use crate::till::Till;
 use crate::till_state::refused;
 use crate::till_status::JournalRecord;
 
-pub(crate) use exchange::carry_by_hand;
+pub(crate) use exchange::carry_discounts;
 pub(crate) use returns::{has_tickets, price_return};
 pub(crate) use ticket_exchange::ReturnedTickets;
 pub use ticket_exchange::reduce_refund;

@@ -4,7 +4,7 @@ use std::io::{self, ErrorKind};
 use std::net::TcpListener;
 use std::time::Duration;
 
-use crate::nodes::TillNode;
+use crate::upgrading::process_nodes::NodeRoster;
 
 const RETRY_INTERVAL: Duration = Duration::from_secs(3);
 
@@ -22,13 +22,12 @@ impl BusyPorts {
         is_busy
     }
 
-    /// Returns once all are free and the till has no sale open, and never if none was busy.
-    pub(super) async fn freed(&self, till: Option<&TillNode>) {
+    /// Returns once all are free and no till of the process has a sale open, and never if none was busy.
+    pub(super) async fn freed(&self, roster: &NodeRoster) {
         if self.addresses.is_empty() {
             return std::future::pending().await;
         }
-        let is_idle = || till.is_none_or(|till| till.views.borrow().lines.is_empty());
-        while !is_idle() || self.addresses.iter().any(|address| TcpListener::bind(address).is_err()) {
+        while roster.has_open_sale() || self.addresses.iter().any(|address| TcpListener::bind(address).is_err()) {
             tokio::time::sleep(RETRY_INTERVAL).await;
         }
     }

@@ -6,14 +6,13 @@ use std::time::Duration;
 
 use cashier::ScreenOptions;
 use cashier::touch::TouchSite;
-use db::database::RESTORE_ADVICE;
-use db::sqlite_error::SqliteFailure;
 use domain::ids::TillId;
 use runtime::concerns::Concern;
 use runtime::node_lock::NodeLock;
 use serde_json::json;
 use tokio::sync::watch;
 
+use super::failed_starts::is_damage;
 use super::{LocalLinks, till};
 use crate::hosting::{self, HOSTED_MAX};
 use crate::node_thread::NodeThread;
@@ -30,12 +29,6 @@ pub(super) struct HostedTills {
     later_claims: Vec<NodeLock>,
     /// This names the machine's own till, if that is damaged.
     pub(super) damaged_beside: Option<String>,
-}
-
-pub(super) fn is_damage(error: &anyhow::Error) -> bool {
-    let mut causes = error.chain().filter_map(|cause| SqliteFailure::of(cause.downcast_ref()?));
-    // A server's database words its damage itself.
-    causes.any(|cause| matches!(cause, SqliteFailure::Damaged)) || format!("{error:#}").contains(RESTORE_ADVICE)
 }
 
 impl HostedTills {

@@ -9,6 +9,7 @@ use fleet::Fleet;
 use fleet::view::{NodeContact, NodeNow};
 use futures_util::future::BoxFuture;
 use messages::v1::licence::Product;
+use messages::v1::view::TillView;
 use rollout::local::LocalInstallation;
 use rollout::local::agent::{ProcessNodes, UpgradeAgent};
 use rollout::local::download::UpstreamLine;
@@ -29,6 +30,7 @@ pub(super) struct StartedNode {
     pub(super) node: Node,
     pub(super) line: UpstreamLine,
     till: Option<ActorRef<IsBetweenShifts>>,
+    views: Option<watch::Receiver<Arc<TillView>>>,
     /// Only a server has one.
     fleet: Option<Fleet>,
 }
@@ -57,15 +59,22 @@ impl NodeRoster {
 
     pub(crate) fn add_server(&self, server: &ServerNode) {
         let line = UpstreamLine { requests: server.upstream.clone(), status: server.link.clone() };
-        let started = StartedNode { node: server.node.clone(), line, till: None, fleet: server.fleet.clone() };
+        let started =
+            StartedNode { node: server.node.clone(), line, till: None, views: None, fleet: server.fleet.clone() };
         self.started.send_modify(|all| all.push(started));
     }
 
     pub(crate) fn add_till(&self, till: &TillNode) {
         let line = UpstreamLine { requests: till.upstream.clone(), status: till.link.clone() };
+        let views = Some(till.views.clone());
         let started =
-            StartedNode { node: till.node.clone(), line, till: Some(till.between_shifts.clone()), fleet: None };
+            StartedNode { node: till.node.clone(), line, till: Some(till.between_shifts.clone()), views, fleet: None };
         self.started.send_modify(|all| all.push(started));
+    }
+
+    pub(crate) fn has_open_sale(&self) -> bool {
+        let started = self.started.borrow();
+        started.iter().filter_map(|node| node.views.as_ref()).any(|view| !view.borrow().lines.is_empty())
     }
 
     /// A shop's tills sell without their server, but waiters and box offices share their tables and seats through it.

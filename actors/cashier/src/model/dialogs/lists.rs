@@ -118,7 +118,9 @@ fn refund_rows(refund: &[ReceiptTender], texts: &ScreenTexts) -> Vec<DialogRow> 
         return rows;
     }
     rows.push(key_row("+", "back-in-cash"));
-    rows.push(key_row("F5", "back-store-credit"));
+    // F5 is also the key of gift cards.
+    let has_gift_card = money.iter().any(|part| part.tender == TenderKind::Gift);
+    rows.push(key_row(if has_gift_card { "F6" } else { "F5" }, "back-store-credit"));
     rows.push(key_row("F8", "back-exchange"));
     rows
 }

@@ -91,7 +91,7 @@ impl Line {
 
     /// How much makers' coupons took off it.
     pub fn coupons(&self) -> Money {
-        self.off.iter().filter(|off| off.by == OffBy::MakerCoupon).map(|off| off.amount).sum()
+        crate::receipt::off::maker_coupons(&self.off)
     }
 
     /// The event that follows puts them back on what is left.

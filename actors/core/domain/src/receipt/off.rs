@@ -37,6 +37,11 @@ pub fn sum(off: &[Deduction]) -> Money {
     off.iter().map(|off| off.amount).sum()
 }
 
+/// Returns what the maker of the goods pays back to the shop.
+pub fn maker_coupons(off: &[Deduction]) -> Money {
+    off.iter().filter(|off| off.by == OffBy::MakerCoupon).map(|off| off.amount).sum()
+}
+
 /// Make the parts add up to `discount`: what the other reasons do not explain is attributed to `by`.
 pub(super) fn now(off: &mut Vec<Deduction>, discount: Money, by: OffBy) {
     off.retain(|off| off.by != by);

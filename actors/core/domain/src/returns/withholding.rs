@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::money::Money;
-use crate::receipt::off::{Deduction, OffBy};
+use crate::receipt::off::{Deduction, OffBy, maker_coupons};
 use crate::receipt::{NewLine, PriceVat};
 use crate::{allocation, rounding, tax};
 
@@ -33,10 +33,6 @@ fn amount_of(line: &NewLine) -> Money {
     line.amount.unwrap_or_default()
 }
 
-fn coupons_of(line: &NewLine) -> Money {
-    line.off.iter().filter(|off| off.by == OffBy::MakerCoupon).map(|off| off.amount).sum()
-}
-
 impl RefundAdjustment {
     pub(super) fn apply(&self, lines: &mut [NewLine], target: RefundTarget) {
         let amounts = self.amounts(lines, target.total);
@@ -46,7 +42,7 @@ impl RefundAdjustment {
                 rounding::share(vat, amount.minor(), amount_of(line).minor())
             }
             // A maker's coupon pays a part of the price, and so of its tax.
-            _ => line.vat_rate.contained_in(*amount + coupons_of(line)),
+            _ => line.vat_rate.contained_in(*amount + maker_coupons(&line.off)),
         };
         let mut taxes: Vec<Money> = lines.iter().zip(&amounts).map(tax_in).collect();
 

@@ -43,7 +43,7 @@ impl TaxedLine<'_> {
 
     /// What makers' coupons have taken off it.
     pub fn coupons(&self) -> Money {
-        self.off.iter().filter(|off| off.by == OffBy::MakerCoupon).map(|off| off.amount).sum()
+        crate::receipt::off::maker_coupons(self.off)
     }
 
     /// Its named taxes, or its one rate under an empty name. Empty for goods that are not taxed.

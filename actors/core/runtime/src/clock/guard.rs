@@ -12,6 +12,7 @@ use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
 use chrono::Utc;
+use messages::v1::receipt::ClockNote;
 use platform::files::{self, FileAccess};
 
 use super::trust::{ClockTrust, EndedLeap, Interval};
@@ -81,6 +82,15 @@ impl ClockGuard {
     /// Returns the last leap of this machine's clock, if it has ended in the last eight days.
     pub fn recent_leap() -> Option<EndedLeap> {
         ClockGuard::trust()?.recent_leap()
+    }
+
+    /// Returns the time to which the clock has leapt, if that was confirmed in the last eight days. Receipts that were
+    /// made meanwhile name it.
+    pub fn confirmed_leap_ms() -> Option<i64> {
+        match ClockGuard::trust()?.note()? {
+            ClockNote::Confirmed(leap_ms) => Some(leap_ms),
+            ClockNote::Doubted(_) => None,
+        }
     }
 
     /// Runs `work` when a leap has ended, to mend what was stored with a wrong time. It may run again after a restart.

@@ -12,7 +12,7 @@ use domain::sale_error::{ErrorDetails, SaleError};
 use domain::tender::{TenderKind, Wallet};
 use domain::word::word_of;
 use messages::v1::accounts::{DeclineCode, Identification, IdentifyCustomer, ReceiptSettlement};
-use messages::v1::receipt::Receipt;
+use messages::v1::receipt::{FoundReceipt, Receipt};
 use messages::v1::settings::Loyalty;
 use messages::v1::till::{TillError, TillPrompt, TillReply};
 use uuid::Uuid;
@@ -20,6 +20,7 @@ use uuid::Uuid;
 use super::COUNTER_DEADLINE;
 use super::authorise::declined;
 use super::identify::look_up;
+use super::refund_to_accounts;
 use super::witness::recent;
 use crate::customers;
 use crate::dialogue::PromptAnswers;
@@ -37,25 +38,35 @@ pub(crate) async fn check_balance(till_state: &TillState, typed: &str) -> Result
     }
 }
 
-/// Refuses to pay back to a gift card of `sale` that can no longer be spent. A till that is cut off cannot know.
+/// Refuses to pay back to a gift card that can no longer be spent. A till that is cut off cannot know.
 pub(crate) async fn check_refund_to_cards(
     till_state: &TillState,
-    sale: &Receipt,
+    found: &FoundReceipt,
     parts: &[Tender],
 ) -> Result<(), TillError> {
-    let is_correction = till_state.receipt().is_some_and(|open| open.opening().is_retendered);
-    if is_correction || parts.iter().all(|part| part.kind != TenderKind::Gift) {
+    // The sale is made again at once.
+    let is_repeated =
+        |open: &OpenReceipt| open.opening().is_retendered || open.check().is_some_and(|check| check.is_reopened);
+    if till_state.receipt().is_some_and(is_repeated) {
         return Ok(());
     }
-    let lookup = Box::pin(CardLookup::new(till_state)).await;
-    for debit in sale.debits().filter(|debit| debit.wallet == Wallet::Gift) {
-        if let Some(Identification::Declined(decline)) = Box::pin(lookup.ask_store(&debit.number)).await
-            && matches!(decline.code, DeclineCode::CardBlocked | DeclineCode::AccountClosed)
-        {
-            return Err(refused(SaleError::RefundToBlockedCard));
+    for part in parts.iter().filter(|part| part.kind == TenderKind::Gift) {
+        let lookup = Box::pin(CardLookup::new(till_state)).await;
+        // A refund that its cards cannot take is refused when it is paid.
+        let to_cards = Box::pin(refund_to_accounts(till_state, found, part.clone())).await.unwrap_or_default();
+        for number in to_cards.iter().filter_map(|to_card| to_card.number.as_deref()) {
+            if let Some(Identification::Declined(decline)) = Box::pin(lookup.ask_store(number)).await
+                && is_out_of_use(decline.code)
+            {
+                return Err(refused(SaleError::RefundToBlockedCard));
+            }
         }
     }
     Ok(())
+}
+
+fn is_out_of_use(code: DeclineCode) -> bool {
+    matches!(code, DeclineCode::CardBlocked | DeclineCode::AccountClosed)
 }
 
 /// Checks a line that is about to be added, and sets the card's last day. Lines of other goods pass.
@@ -185,11 +196,7 @@ impl<'a> CardLookup<'a> {
                 let card = GiftCard { balance: wallet.balance, valid_until: wallet.valid_until };
                 Ok((wallet.loaded || wallet.balance.is_positive()).then_some(card))
             }
-            Some(Identification::Declined(decline))
-                if matches!(decline.code, DeclineCode::CardBlocked | DeclineCode::AccountClosed) =>
-            {
-                Err(declined(&decline))
-            }
+            Some(Identification::Declined(decline)) if is_out_of_use(decline.code) => Err(declined(&decline)),
             Some(Identification::Declined(_)) | None => Ok(as_sold(&self.own_receipts(number), number)),
         }
     }

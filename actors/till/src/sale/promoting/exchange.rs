@@ -103,7 +103,7 @@ impl Till {
         }
         let mut draft = ReceiptDraft { receipt: sale.clone(), records: Vec::new() };
         draft.decide(&ReceiptInput::Promote(outcome.shares)).map_err(refused)?;
-        carry_by_hand(&mut draft, waiting.receipt.opening(), &price.carried).map_err(refused)?;
+        carry_discounts(&mut draft, waiting.receipt.opening(), &price.carried).map_err(refused)?;
 
         let returning = match &**exchanged {
             ExchangedSale::Goods { .. } => price.returning,
@@ -117,9 +117,10 @@ impl Till {
     }
 }
 
-/// Gives the lines of `sale` the cashier's discounts that they take over, and removes those that they no longer do. A
-/// discount that this cashier gives a line stands in place of it. `returned` is the opening of the return.
-pub(crate) fn carry_by_hand(
+/// Gives the lines of `sale` the cashier's discounts and the makers' coupons that they take over, and removes those that
+/// they no longer do. A discount that this cashier gives a line stands in place of them. `returned` is the opening of the
+/// return.
+pub(crate) fn carry_discounts(
     sale: &mut ReceiptDraft,
     returned: &ReceiptOpening,
     carried: &[CarriedDiscount],

@@ -39,6 +39,9 @@ async fn fetch(asked: RestoreRequest) -> Result<FetchedBackup, RestoreFailure> {
         let why = "it is of a head office or a machine with its own settings: use the command `restore`, as its key sheet says";
         return Err(RestoreFailure::Unreadable(why.to_owned()));
     }
+    if let Some(software) = unpacked.later_software().await {
+        return Err(RestoreFailure::LaterVersion { software });
+    }
     if let BackupPlace::Folder(folder) = &place
         && let Some(folder) = std::path::absolute(folder).ok().as_deref().and_then(Path::to_str)
     {
