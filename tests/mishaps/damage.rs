@@ -167,6 +167,7 @@ fn salvaged_receipts_settle_a_drawer_that_was_counted_and_bring_a_shift_that_was
         server.stop();
         let mut keyboard = till.keyboard(3).await;
         keyboard.sell_milk().await;
+        keyboard.take_cash_out("0.40").await;
         keyboard.close_shift().await;
         till.stop();
         till.start().await;
@@ -191,7 +192,7 @@ fn salvaged_receipts_settle_a_drawer_that_was_counted_and_bring_a_shift_that_was
         assert!(server.command(&["salvage", lost.to_str().unwrap()]).unwrap().contains("2 new receipts"));
         server.start().await;
         shows(&owner, SALES, "\"3.00\"").await;
-        assert_eq!((before - over_short().await.unwrap()).to_string(), "1.00");
+        assert_eq!((before - over_short().await.unwrap()).to_string(), "0.60");
         shows(&owner, "/api/v1/reports/shifts", "\"shift\":\"2\"").await;
     });
 }

@@ -113,6 +113,14 @@ impl TouchKeyboard {
         self.shows("Next sale").await;
     }
 
+    pub(super) async fn take_cash_out(&mut self, amount: &str) {
+        self.press("F9").await;
+        self.answer("Cash out", "2").await;
+        self.answer("Pickup to the safe", "1").await;
+        self.answer("Amount", &format!("{} Enter Enter", amount.replace('.', " . "))).await;
+        self.shows(&format!("Cash out: {amount}")).await;
+    }
+
     pub(super) async fn close_shift(&mut self) {
         self.press("F9").await;
         self.answer("Close shift (Z)", "4").await;

@@ -302,7 +302,7 @@ fn a_new_computer_backs_up_to_the_disk_that_it_was_restored_from() {
         let owner = new.owner().await;
         shows(&owner, "/backups", new_path.to_str().unwrap()).await;
         back_up(&owner).await;
-        assert!(!new.path("backup-to-restore").exists() && !new.path("backup-to-restore.new").exists());
+        assert!(!new.path("backup-to-restore").exists() && !new.path("backup-to-restore.fresh").exists());
     });
 }
 

@@ -17,19 +17,21 @@ use db::database::Database;
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
 use link::requests::{
-    self, BusinessDayRpc, ClaimMarkRpc, FindSaleRpc, LinkRequest, ListParkedRpc, PlainText, Question, RequestError,
-    RequestRefusal, RequestRouter, Responder, SalvagedReceiptsRpc, TakeParkedRpc, WireBody, decode_answer,
+    self, BusinessDayRpc, ClaimMarkRpc, FindSaleRpc, LinkRequest, ListParkedRpc, MovedCashRpc, PlainText, Question,
+    RequestError, RequestRefusal, RequestRouter, Responder, SalvagedReceiptsRpc, TakeParkedRpc, WireBody,
+    decode_answer,
 };
 use messages::codec::BodyError;
 use messages::v1::receipt::{FoundReceipt, Receipt};
 use messages::v1::requests::{
-    AskBusinessDay, AskSalvaged, BusinessDay, ClaimMark, ListParked, MarkClaimed, ParkedList, RecallOutcome, SaleBy,
-    TakeParked,
+    AskBusinessDay, AskSalvaged, BusinessDay, ClaimMark, ListParked, MarkClaimed, MovedCash, ParkedList, RecallOutcome,
+    SaleBy, TakeParked,
 };
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use sea_orm::DbErr;
 
+use crate::cash::drawers::DrawerId;
 use crate::find_receipt::{FindError, not_found};
 
 pub use marks::CLAIM_LAPSES;
@@ -145,6 +147,7 @@ impl TradeAnswers {
         router.route::<TakeParkedRpc>(self.clone());
         router.route::<ClaimMarkRpc>(self.clone());
         router.route::<SalvagedReceiptsRpc>(self.clone());
+        router.route::<MovedCashRpc>(self.clone());
         router.route::<BusinessDayRpc>(self);
         router
     }
@@ -202,5 +205,13 @@ impl Responder<SalvagedReceiptsRpc> for TradeAnswers {
     async fn respond(&self, from: &Peer, params: AskSalvaged) -> Result<Vec<Receipt>, RequestRefusal> {
         let till = from.till().ok_or_else(|| AnswerError::UnknownRequester(from.name.clone()))?;
         Ok(self.salvaged(&till, params).await?)
+    }
+}
+
+impl Responder<MovedCashRpc> for TradeAnswers {
+    async fn respond(&self, from: &Peer, shift: u32) -> Result<MovedCash, RequestRefusal> {
+        let till = from.till().ok_or_else(|| AnswerError::UnknownRequester(from.name.clone()))?;
+        let drawer = DrawerId::of(&till.store, till.till, shift);
+        Ok(drawer.moved_cash(&self.database.reader).await.map_err(AnswerError::from)?)
     }
 }

@@ -83,9 +83,9 @@ impl TradeLedger {
             outcomes.push(outcome);
         }
 
-        let closed_drawers = std::mem::take(&mut batch.closed_drawers);
+        let drawers_to_check = std::mem::take(&mut batch.drawers_to_check);
         batch.write(transaction, tills).await?;
-        for drawer in &closed_drawers {
+        for drawer in &drawers_to_check {
             shifts::expect_unreported_cash(transaction, drawer).await?;
         }
         let applied = documents.iter().zip(&outcomes).filter(|(_, outcome)| matches!(outcome, ApplyOutcome::Applied));
@@ -123,7 +123,7 @@ impl TradeLedger {
         match document {
             Document::ReceiptClosed(receipt) => {
                 if tills.is_shift_over(receipt) {
-                    batch.closed_drawers.insert(DrawerId::of(&receipt.store, receipt.till, receipt.shift));
+                    batch.drawers_to_check.insert(DrawerId::of(&receipt.store, receipt.till, receipt.shift));
                 }
                 tills.receipt_closed(receipt);
                 batch.closed(receipt, ReceiptBody::AsReceived(received));
@@ -144,10 +144,13 @@ impl TradeLedger {
             }
             Document::ShiftClosed(closed) => {
                 tills.shift_closed(closed);
-                batch.closed_drawers.insert(DrawerId::of(&closed.store, closed.till, closed.totals.shift));
+                batch.drawers_to_check.insert(DrawerId::of(&closed.store, closed.till, closed.totals.shift));
                 return shifts::closed(transaction, closed.as_ref().clone()).await;
             }
-            Document::CashMoved(moved) => return shifts::cash_moved(transaction, received.id, moved.clone()).await,
+            Document::CashMoved(moved) => {
+                batch.drawers_to_check.insert(DrawerId::of(&moved.store, moved.till, moved.shift));
+                return shifts::cash_moved(transaction, received.id, moved.clone()).await;
+            }
             Document::AuditNoted(noted) => return audit::noted(transaction, received.id, noted.as_ref().clone()).await,
         }
         Ok(ApplyOutcome::Applied)

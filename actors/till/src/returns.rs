@@ -37,7 +37,7 @@ use crate::returns::refunds::{permit_other_way, plan_refund, refund_rounding, re
 use crate::sale::draft::ReceiptDraft;
 use crate::sale::goods::not_one_item;
 use crate::sale::marks::claim_for_return;
-use crate::sale::promoting::price_return;
+use crate::sale::promoting::{price_return, with_promotion_names};
 use crate::sale::selling::identify;
 use crate::shift::staff::noted_grants;
 use crate::storage::store::TillChanges;
@@ -229,7 +229,8 @@ impl Till {
         }
         let report = Box::pin(price_return(till_state, found, draft.receipt.opening(), &mut returned_lines)).await?;
         // The sale of a correction takes over the coupons.
-        if let Some(report) = report.filter(|_| !is_correction) {
+        let report = with_promotion_names(report.filter(|_| !is_correction), sale, &returned_lines);
+        if let Some(report) = report {
             draft.note(ReceiptEvent::Explained(Box::new(report)));
         }
         self.participants.price_return(&mut returned_lines, purpose).await?;

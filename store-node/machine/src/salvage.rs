@@ -12,7 +12,7 @@ use db::database::{Database, Location};
 use domain::ids::{ReceiptId, StoreId, TillAddress, TillId};
 use link::apply::{self, Apply, ApplyOutcome};
 use link::gaps::{DocumentCopy, StoredDocuments, StoredPosition};
-use messages::v1::document::Document;
+use messages::v1::document::{Document, ShiftClosed};
 use messages::v1::receipt::Receipt;
 use migrations::{ServerMigrator, TillMigrator};
 use program::hq_location::DATABASE_FILE;
@@ -122,7 +122,7 @@ async fn take_file(
     for till in &tills {
         take_till(&transaction, stored, &opened.reader, till, &mut tally).await?;
         if source.till.is_some() {
-            take_unsent_shifts(&transaction, &opened, till).await?;
+            take_unsent_shifts(&transaction, &opened, till, &mut tally).await?;
         }
     }
     opened.close().await?;
@@ -169,12 +169,13 @@ async fn take_till(
     }
 }
 
-/// A till keeps its shifts only until they are sent. One that the store knows is left alone, because the till that has
+/// A till keeps its shifts only until they are sent. One that the store knows stays open, because the till that has
 /// replaced this one may have gone on with it.
 async fn take_unsent_shifts(
     transaction: &DatabaseTransaction,
     source: &Database,
     till: &TillAddress,
+    tally: &mut SalvageTally,
 ) -> Result<(), DbErr> {
     let mut new_shift = None;
     let mut sequence = 0;
@@ -184,16 +185,21 @@ async fn take_unsent_shifts(
         sequence = last.place.sequence;
         for sent in unsent.into_iter().map(|numbered| numbered.document) {
             let Ok(document) = Document::from_body(sent.type_id, &sent.body) else { continue };
-            let shift = match &document {
-                Document::ShiftOpened(opened) => opened.shift,
-                Document::CashMoved(moved) if new_shift == Some(moved.shift) => moved.shift,
-                Document::ShiftClosed(closed) if new_shift == Some(closed.totals.shift) => closed.totals.shift,
+            let opened = match &document {
+                Document::ShiftOpened(opened) => Some(opened.shift),
+                Document::ShiftClosed(closed) if new_shift != Some(closed.totals.shift) => {
+                    let ShiftClosed { counted, totals, .. } = closed.as_ref();
+                    let advice = "if it is still open, close it with that sum at its till or on the page Cash";
+                    tally.left_out.push(format!("  shift {} was closed there with {counted}; {advice}", totals.shift));
+                    continue;
+                }
+                Document::ShiftClosed(_) | Document::CashMoved(_) => None,
                 _ => continue,
             };
             let position = StoredPosition::default();
             let copy = DocumentCopy { id: sent.id, created_ms: sent.created_ms, document, position };
             if take_copy(transaction, &copy, till).await? == ApplyOutcome::Applied {
-                new_shift = Some(shift);
+                new_shift = opened.or(new_shift);
             }
         }
     }

@@ -45,6 +45,9 @@ pub(super) async fn run(command: RunMachine) -> anyhow::Result<()> {
     let has_fetched_backup = || uses_folder_settings && Path::new(FETCHED_BACKUP).is_dir();
     if has_fetched_backup() {
         super::backup::restore_fetched().await?;
+    } else if uses_folder_settings {
+        // A power cut at the end of a restore leaves this copy, which is not encrypted.
+        std::fs::remove_dir_all(Path::new(FETCHED_BACKUP).with_extension(platform::files::UNFINISHED_EXTENSION)).ok();
     }
     let has_joined = || uses_folder_settings && Path::new(JOINED_FOLDER).is_dir();
     if has_joined() {

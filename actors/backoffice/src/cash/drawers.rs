@@ -14,6 +14,7 @@ use domain::shift::{CLOCKS_DIFFER_MAX, SHIFT_MAX};
 use domain::word::word_of;
 use messages::codec::from_body;
 use messages::v1::document::{CashKind, DrawerHandover, ShiftClosed};
+use messages::v1::requests::MovedCash;
 use migrations::trade::{cash_entry, cash_movement, shift};
 use sea_orm::{ColumnTrait, Condition, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect};
 use sea_orm::{Select, Value};
@@ -57,6 +58,13 @@ impl DrawerId {
     /// The books know the drawer by this.
     pub(super) fn source(&self) -> String {
         format!("drawer/{}/{}", self.store, drawer_key(self.till, self.shift))
+    }
+
+    pub(crate) async fn moved_cash(&self, db: &dyn Executor) -> Result<MovedCash, DbErr> {
+        let select = "SELECT amount FROM cash_movement WHERE store = $1 AND till = $2 AND shift = $3";
+        let amounts = db::sql(select, self.values()).fetch_column::<i64>(db).await?.into_iter().map(Money::from_minor);
+        let cash_in = amounts.clone().filter(|amount| amount.is_positive()).sum();
+        Ok(MovedCash { cash_in, cash_out: cash_in - amounts.sum::<Money>() })
     }
 
     pub(crate) async fn shift(&self, db: &dyn Executor) -> Result<Option<shift::Model>, DbErr> {

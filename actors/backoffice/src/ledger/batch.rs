@@ -52,8 +52,8 @@ pub(super) struct LedgerBatch<'a> {
     returned: ReturnChanges<'a>,
     marks: MarkChanges,
     parked: ParkedChanges,
-    /// The batch has the closing of these drawers, or a receipt that comes after it.
-    pub(super) closed_drawers: BTreeSet<DrawerId>,
+    /// The batch has the closing of these drawers, or something that may come after it.
+    pub(super) drawers_to_check: BTreeSet<DrawerId>,
 }
 
 impl<'a> LedgerBatch<'a> {

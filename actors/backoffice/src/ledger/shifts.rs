@@ -102,7 +102,7 @@ struct StoredTakings {
     cash: i64,
 }
 
-/// A Z report lacks the receipts that were salvaged from another disk, although their cash was in the drawer.
+/// A Z report lacks the receipts and cash movements that were salvaged from another disk, but its drawer had them.
 pub(super) async fn expect_unreported_cash(transaction: &DatabaseTransaction, drawer: &DrawerId) -> Result<(), DbErr> {
     let Some(stored) = drawer.shift(transaction).await? else { return Ok(()) };
     let Some(closed) = closed_by(&stored) else { return Ok(()) };
@@ -110,18 +110,23 @@ pub(super) async fn expect_unreported_cash(transaction: &DatabaseTransaction, dr
                   FROM sales_shift WHERE store = $1 AND till = $2 AND shift = $3 GROUP BY shift";
     let takings = db::sql(select, drawer.values()).fetch_rows::<StoredTakings>(transaction).await?.pop();
     let reported = (closed.totals.sales_count + closed.totals.returns_count).cast_signed();
-    let Some(takings) = takings.filter(|takings| takings.receipts > reported) else { return Ok(()) };
-
     let ShiftTotals { cash_expected, float, cash_in, cash_out, .. } = closed.totals;
-    let unreported = Money::from_minor(takings.cash) - (cash_expected - float - cash_in + cash_out);
-    if unreported.is_zero() {
+    let takings = takings.filter(|takings| takings.receipts > reported);
+    let reported_takings = cash_expected - float - cash_in + cash_out;
+    let of_receipts = takings.map_or(Money::ZERO, |takings| Money::from_minor(takings.cash) - reported_takings);
+    let moved = drawer.moved_cash(transaction).await?;
+    let unreported =
+        of_receipts + (moved.cash_in - cash_in).max(Money::ZERO) - (moved.cash_out - cash_out).max(Money::ZERO);
+    // Without a count, the drawer is taken to hold what is expected.
+    let counted = if closed.not_counted { closed.counted + unreported } else { closed.counted };
+    let over_short = if closed.not_counted { closed.over_short } else { closed.over_short - unreported };
+    if stored.counted == Some(counted.minor()) && stored.over_short == Some(over_short.minor()) {
         return Ok(());
     }
-    // Without a count, the drawer is taken to hold what is expected.
-    let changes = if closed.not_counted {
-        shift::ActiveModel { counted: Set(Some((closed.counted + unreported).minor())), ..Default::default() }
-    } else {
-        shift::ActiveModel { over_short: Set(Some((closed.over_short - unreported).minor())), ..Default::default() }
+    let changes = shift::ActiveModel {
+        counted: Set(Some(counted.minor())),
+        over_short: Set(Some(over_short.minor())),
+        ..Default::default()
     };
     update_shift(transaction, &stored, changes).await?;
     follow_moved_drawer(transaction, drawer).await

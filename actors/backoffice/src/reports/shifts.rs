@@ -56,7 +56,10 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
         .summed()
         .money("cancelled_total", |row| row.figures.cancelled_total)
         .summed()
-        .money("expected", |row| row.figures.expected)
+        .money("expected", |row| {
+            let by_count = row.shift.counted.zip(row.shift.over_short).map(|(counted, over)| counted - over);
+            by_count.or(row.figures.expected)
+        })
         .summed()
         .money("counted", |row| row.shift.counted.filter(|_| row.is_counted))
         .summed()

@@ -46,7 +46,9 @@ pub(super) fn dialog(
         (ScreenStage::Waiting, _) => Some(waiting::fiscal(screen, view, texts)),
         (ScreenStage::Terminal { lost }, _) => Some(waiting::terminal(screen, view, lost, texts, now)),
         (ScreenStage::Expired, _) => Some(waiting::expired(view, texts)),
-        (ScreenStage::Asking, _) => screen.prompt.asking.as_ref().map(|asking| asking::asking(asking, view, texts)),
+        (ScreenStage::Asking, _) => {
+            screen.prompt.asking.as_ref().map(|asking| asking::asking(screen, asking, view, texts))
+        }
         (ScreenStage::Menu, ScreenPage::Menu { menu, at }) => Some(self::menu(*menu, *at, view, texts)),
         (ScreenStage::Form, ScreenPage::Form(open)) => Some(form(open, view, texts)),
         (ScreenStage::Ask, ScreenPage::Ask(question)) => Some(confirmation(question, screen, view, texts)),
@@ -58,7 +60,9 @@ pub(super) fn dialog(
         (ScreenStage::Receipts, ScreenPage::Receipts(dialog)) => Some(lists::receipts(dialog, texts)),
         (ScreenStage::QuickKeys, _) => Some(lists::quick_keys(screen, texts)),
         (ScreenStage::Count, ScreenPage::Count(count)) => Some(reports::count(count, texts)),
-        (ScreenStage::Report, ScreenPage::Report { report, from }) => Some(reports::report(report, *from, texts, now)),
+        (ScreenStage::Report, ScreenPage::Report { report, from }) => {
+            Some(reports::report(report, *from, view, texts, now))
+        }
         _ => None,
     }
 }

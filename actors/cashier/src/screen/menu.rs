@@ -193,6 +193,9 @@ impl Screen {
         let ScreenPage::Menu { menu, at } = self.overlay.page else { return None };
         let rows = rows(menu, view);
         match key.code {
+            KeyCode::Esc if matches!(menu, CashierMenu::Ways(WayUse::Payment(_))) => {
+                self.overlay.turn_to(ScreenPage::Payment)
+            }
             KeyCode::Esc | KeyCode::F(9) => {
                 let returns_to_main = matches!(menu, CashierMenu::CashIn | CashierMenu::CashOut | CashierMenu::Away)
                     && key.code == KeyCode::Esc;

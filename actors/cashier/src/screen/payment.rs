@@ -105,6 +105,7 @@ impl Screen {
     pub(super) fn pay(&mut self, view: &TillView, tender: TenderKind, typed: &str) -> Option<ScreenEffect> {
         let amount = if typed.is_empty() { Some(exact_amount(view, tender)) } else { entry::amount(typed) };
         self.entry.clear();
+        self.overlay.forget_declines();
         match amount {
             Some(amount) if tender == TenderKind::Gift && view.kind == ReceiptKind::Sale && amount.is_positive() => {
                 self.open_form(FormKind::Gift { amount })

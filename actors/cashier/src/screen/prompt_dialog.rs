@@ -105,6 +105,11 @@ impl PromptState {
         self.replied_prompt = Some(RepliedPrompt { prompt, view_version: view.version });
     }
 
+    pub(crate) fn offers_voucher(&self) -> bool {
+        matches!(self.asked(), Some(TillPrompt::Gift { .. }))
+            && matches!(self.prompted_command, Some(TillCommand::StoreCredit { .. }))
+    }
+
     pub(super) fn forget_reply(&mut self) {
         self.replied_prompt = None;
     }
@@ -116,6 +121,9 @@ impl PromptState {
 
 impl Screen {
     pub(super) fn key_on_prompt(&mut self, view: &TillView, key: KeyEvent) -> Option<ScreenEffect> {
+        if key.code == KeyCode::F(7) && self.prompt.offers_voucher() {
+            return self.send_by_hand(TillCommand::Answer(PromptAnswer::Gift(PromptAnswer::VOUCHER.to_owned())));
+        }
         let asking = self.prompt.asking.as_mut()?;
         if let TillPrompt::Item { items, .. } = &asking.ask {
             let rows = ItemQuestion::after(items, &asking.option_values).rows;

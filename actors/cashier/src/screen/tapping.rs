@@ -11,7 +11,10 @@ use tui::tap::{KeyboardLayer, ReceiptDelivery, ScreenTap, SeenTap};
 
 use super::scene::SceneCounter;
 use super::typing::TypingState;
-use super::{CashierMenu, DialogFieldKind, FormDialog, HandoverField, RECEIPT_SCOPES, Screen, ScreenPage, ScreenStage};
+use super::{
+    CashierMenu, Confirmation, DialogFieldKind, FormDialog, HandoverField, RECEIPT_SCOPES, Screen, ScreenPage,
+    ScreenStage,
+};
 use super::{QuickAddField, RefundWay};
 use crate::actions::{self, ActionScope, CashierAction};
 use crate::shop::CommandWord;
@@ -88,6 +91,9 @@ impl Screen {
             }
             ScreenTap::Home => self.closed = None,
             ScreenTap::Parked => return self.send_by_hand(TillCommand::ListParked),
+            ScreenTap::CancelExchange if stage == ScreenStage::Sale => {
+                return self.open(ScreenPage::Ask(Confirmation::CancelExchange));
+            }
             ScreenTap::Dismiss => self.dismiss_all(),
             ScreenTap::Amount(amount) if matches!(stage, ScreenStage::Payment { .. }) => self.entry.set(&amount),
             ScreenTap::Amount(amount) => return self.overlay.set_handover(HandoverField::FloatLeft, &amount),
@@ -116,6 +122,7 @@ impl Screen {
             ScreenTap::ReturnReason { line, reason } => self.overlay.toggle_reason(line, reason),
             ScreenTap::SelfService => self.hand_to_customers(),
             ScreenTap::Operator(_)
+            | ScreenTap::CancelExchange
             | ScreenTap::Quantity { .. }
             | ScreenTap::Remove { .. }
             | ScreenTap::Percent { .. } => {}

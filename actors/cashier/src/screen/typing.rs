@@ -242,8 +242,8 @@ impl Screen {
         let TypingState { run, undo, .. } = self.wipe_run(view);
         match (keyed, &mut self.overlay.page) {
             (Some(keyed), ScreenPage::Back(dialog)) if picks_line => dialog.entry.set(&keyed),
-            // It counts the goods as it does before a tile. A longer number may be part of a code.
-            (Some(keyed), _) if sells && matches!(keyed.parse(), Ok(1_u16..10_000)) => {
+            // It counts the goods as it does before a tile. A longer number, or a 0 first, may be part of a code.
+            (Some(keyed), _) if sells && !keyed.starts_with('0') && matches!(keyed.parse(), Ok(1_u16..10_000)) => {
                 self.entry.set(&format!("{keyed}*"))
             }
             _ => {}

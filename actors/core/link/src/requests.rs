@@ -18,8 +18,9 @@ pub use refusal::{RequestRefusal, require_store};
 pub use router::{DuplicateRoute, RequestHandler, RequestRouter, Responder};
 pub use shared::{
     AddCustomersRpc, AttendanceRpc, AuthoriseRpc, BusinessDayRpc, ClaimMarkRpc, ClaimUsesRpc, CustomerBalancesRpc,
-    CustomerOrdersRpc, FindSaleRpc, IdentifyRpc, ItemStockRpc, ListParkedRpc, MailReceiptRpc, ProgramRpc, ReleaseRpc,
-    RenewRpc, SalvagedReceiptsRpc, SearchReceiptsRpc, StoreTimeRpc, TakeParkedRpc, TillOperationsRpc, TillPresenceRpc,
+    CustomerOrdersRpc, FindSaleRpc, IdentifyRpc, ItemStockRpc, ListParkedRpc, MailReceiptRpc, MovedCashRpc, ProgramRpc,
+    ReleaseRpc, RenewRpc, SalvagedReceiptsRpc, SearchReceiptsRpc, StoreTimeRpc, TakeParkedRpc, TillOperationsRpc,
+    TillPresenceRpc,
 };
 
 /// A kind of request, named by a marker type. A feature that holds both ends of a request declares it itself.

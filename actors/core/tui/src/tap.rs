@@ -21,6 +21,8 @@ pub enum ScreenTap {
     /// It leaves dialogs and the payment for the sale.
     Home,
     Parked,
+    /// It asks whether the goods that came back are to leave the sale.
+    CancelExchange,
     /// It puts refusals and notices away.
     Dismiss,
     /// It names an action as a shop's key bindings do. The argument is what would be typed before the action's key.

@@ -318,6 +318,9 @@ impl ScreenPlugin for WaiterSession {
         let is_check = matches!(command, TillCommand::Scan { data, .. } if bill::read_code(data).is_some())
             && host.is_on_receipt(till);
         let charge = self.charge.take().filter(|charge| charge.due == till.due);
+        if matches!(command, TillCommand::SignOn { .. } | TillCommand::OpenShift { .. } | TillCommand::Pay { .. }) {
+            self.waiter.close_cash_up();
+        }
         match answer {
             Ok(_) if is_check => {
                 host.on_answer(till, command, answer);

@@ -3,6 +3,7 @@
 use chrono::TimeDelta;
 use domain::ids::TillId;
 use domain::money::Money;
+use emulators::fault::InjectedFault;
 use messages::v1::machines::ScreenRole;
 use messages::v1::receipt::Receipt;
 use sandbox::cafe::Plan;
@@ -102,6 +103,12 @@ fn a_tab_is_held_closed_tipped_and_cashed_up_and_its_bartender_clocks_out() {
         evening.inspect("tips-cash-up").await;
         assert_eq!(bank.as_ref().expect("a terminal").0.charges()[0].amount.to_string(), "160.00");
 
+        evening.cafe.key(1, messages::v1::till::TillCommand::SignOff).await.expect("he signs off");
+        evening.tablet.tap("Theo").await;
+        evening.tablet.fill_in(&["1111"]).await;
+        evening.tablet.shows("Bar tab").await;
+        evening.tablet.hides("The house owes you").await;
+
         evening.taps(&["Shop", "Receipts", "12:00 Order 101 · Theo · Receipt", "Reopen the check"], "supervisor").await;
         evening.approve().await;
         evening.taps(&["OK"], "Its tip of 33.00 stays on the card").await;
@@ -116,6 +123,31 @@ fn a_tab_is_held_closed_tipped_and_cashed_up_and_its_bartender_clocks_out() {
         evening.tablet.key_in("9999").await;
         evening.inspect("sign-on").await;
         evening.taps(&["Clock out"], "You are clocked out").await;
+        evening.end().await;
+    });
+}
+
+#[test]
+#[ignore = "needs Chromium, its driver, and AXE_SCRIPT, the path of axe.min.js"]
+fn a_decline_stays_with_its_payment_and_each_card_of_a_check_gets_a_slip() {
+    in_system(async {
+        let evening = TouchEvening::begin_with(Plan { has_fiscal_devices: false, ..plan() }, |_| {}).await;
+        put_settings(&evening, "tips", json!({ "asked": "on_slip" })).await;
+        let devices = evening.cafe.chain.emulated_devices(&evening.cafe.store, TillId(1)).expect("its devices");
+        evening.taps(&["Table 3", "2", "Drinks", "Espresso", "Send"], "Kitchen has it").await;
+        evening.taps(&["Pay", "Cash or other"], "Exact").await;
+        devices.card_terminal.set_fault(InjectedFault::Refuse(51));
+        evening.taps(&["Card"], "declined").await;
+        evening.tablet.tap("Gift card").await;
+        evening.tablet.hides("declined").await;
+        evening.taps(&["Back"], "Exact").await;
+
+        devices.card_terminal.set_fault(InjectedFault::None);
+        evening.tablet.tap_all(&["3", "0"]).await;
+        evening.taps(&["Card"], "146.00").await;
+        evening.taps(&["Card"], "Paid").await;
+        let slips = || devices.printer.paper().iter().filter(|line| line.contains("MERCHANT")).count();
+        sandbox::until("two slips", async || (slips() == 2).then_some(())).await;
         evening.end().await;
     });
 }

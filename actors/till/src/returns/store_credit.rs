@@ -1,10 +1,12 @@
 //! Store credit is an exchange of goods for their worth on a gift card, so the books and the card's balance follow it.
 
 use domain::ids::ReceiptId;
+use domain::loyalty::gift::gift_number;
 use domain::money::Money;
-use domain::receipt::{OpenReceipt, ReceiptInput};
+use domain::receipt::{NewLine, OpenReceipt, ReceiptInput};
 use domain::tender::TenderKind;
-use messages::v1::till::{ReturnLine, TillError, TillReply};
+use messages::v1::settings::Loyalty;
+use messages::v1::till::{PromptAnswer, ReturnLine, TillError, TillReply};
 use receipt_text::MoneyLine;
 
 use super::ReturnPurpose;
@@ -38,7 +40,7 @@ impl Till {
                 returned.receipt.due(),
             )?;
             let credit = money_line(&self.till_state, MoneyLine::StoreCredit, returned.receipt.due());
-            let mut credit = account_load_line(&self.till_state, &self.dialogue.answers, credit)?;
+            let mut credit = self.credit_line(credit)?;
             check_load(&self.till_state, &mut credit).await?;
 
             self.exchange(of, lines).await?;
@@ -46,5 +48,16 @@ impl Till {
         }
         self.participants.change(&mut self.till_state, ReceiptHook::Paying).await?;
         self.pay(TenderKind::Cash, Money::ZERO, None).await
+    }
+
+    /// Loads the card that the cashier has named, or a voucher, which is a gift card on paper.
+    fn credit_line(&self, mut line: NewLine) -> Result<NewLine, TillError> {
+        let mut answers = self.dialogue.answers.clone();
+        if answers.gift.as_deref() == Some(PromptAnswer::VOUCHER) {
+            self.devices.require_printer(&self.till_state)?;
+            answers.gift = Some(gift_number(&self.till_state.section::<Loyalty>().gift.prefix, rand::random()));
+            line.traits.facts.tags.push(PromptAnswer::VOUCHER.to_owned());
+        }
+        account_load_line(&self.till_state, &answers, line)
     }
 }

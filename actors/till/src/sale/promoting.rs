@@ -30,7 +30,7 @@ use crate::till_state::refused;
 use crate::till_status::JournalRecord;
 
 pub(crate) use exchange::carry_discounts;
-pub(crate) use returns::{has_tickets, price_return};
+pub(crate) use returns::{has_tickets, price_return, with_promotion_names};
 pub(crate) use ticket_exchange::ReturnedTickets;
 pub use ticket_exchange::reduce_refund;
 

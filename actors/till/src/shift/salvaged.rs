@@ -1,12 +1,12 @@
-//! Adds to the open shift the receipts that an earlier machine of this till has made in it. The store has taken them from
-//! that machine's disk, and their cash is in the drawer.
+//! Adds to the open shift the receipts and cash movements that an earlier machine of this till has made in it. The store
+//! has taken them from that machine's disk, and the drawer has their cash.
 
 use std::time::Duration;
 
 use db::writes::Writes;
-use link::requests::SalvagedReceiptsRpc;
+use link::requests::{MovedCashRpc, SalvagedReceiptsRpc};
 use messages::v1::receipt::Receipt;
-use messages::v1::requests::AskSalvaged;
+use messages::v1::requests::{AskSalvaged, MovedCash};
 use sea_orm::DbErr;
 
 use crate::storage::recovery::add_to_shift;
@@ -23,6 +23,14 @@ impl TillState {
         let is_idle = self.receipt().is_none() && !self.has_unfinished_work() && !self.settings.training;
         let Some(shift) = self.status().shift.as_ref().filter(|_| is_idle) else { return };
         let mut question = AskSalvaged { shift: shift.number, after: 0 };
+        let Some(moved) = ask::<MovedCashRpc>(self.upstream.as_ref(), &shift.number, ANSWER_TIMEOUT).await else {
+            return;
+        };
+        if (moved.cash_in > shift.cash_in || moved.cash_out > shift.cash_out)
+            && let Err(error) = self.add_moved_cash(moved).await
+        {
+            return tracing::warn!(%error, "salvaged cash movements cannot be added to the shift");
+        }
         for _ in 0..PAGES_MAX {
             let answer = ask::<SalvagedReceiptsRpc>(self.upstream.as_ref(), &question, ANSWER_TIMEOUT).await;
             let receipts = answer.unwrap_or_default();
@@ -32,6 +40,20 @@ impl TillState {
                 return tracing::warn!(%error, "salvaged receipts cannot be added to the shift");
             }
         }
+    }
+
+    async fn add_moved_cash(&mut self, at_store: MovedCash) -> Result<(), DbErr> {
+        let transaction = self.database.begin().await?;
+        let mut state = store::load(&transaction).await?.state;
+        if let Some(shift) = &mut state.status.shift {
+            shift.cash_in = shift.cash_in.max(at_store.cash_in);
+            shift.cash_out = shift.cash_out.max(at_store.cash_out);
+        }
+        let mut writes = Writes::new(&transaction);
+        store::write_state(&mut writes, &state).await?;
+        writes.flush().await?;
+        transaction.commit().await?;
+        self.reload().await
     }
 
     async fn add_salvaged(&mut self, receipts: Vec<Receipt>) -> Result<(), DbErr> {

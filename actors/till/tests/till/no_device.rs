@@ -18,7 +18,7 @@ use messages::v1::catalogue::Item;
 use messages::v1::document::{CashKind, Document};
 use messages::v1::licence::Product;
 use messages::v1::settings::{CashRules, Logo, ReceiptText, RoundingDirection, TaxRules};
-use messages::v1::till::{CountedCash, Printout, TillCommand};
+use messages::v1::till::{CountedCash, Printout, PromptAnswer, TillCommand};
 use messages::v1::view::{PrinterShown, TillMode};
 use till::{FiscalLight, RemoteOrder, SagaStep};
 
@@ -217,6 +217,17 @@ fn added_taxes_stand_between_the_subtotal_and_the_total() {
         assert_has(&slip(&shop).await, &["GST 5% not charged on 100.00", "Tax exemption: EX-204", "TOTAL $100.00"]);
         counter.give(TillCommand::ReportX).await;
         assert_has(&slip(&shop).await, &[&taxes[..], &["exempt sales 100.00", "Takings $215.00"]].concat());
+
+        let other = counter.sale(&[("1", "PAN")], "115.00").await;
+        slip(&shop).await;
+        assert_eq!(counter.refused(TillCommand::StoreCredit { of: other.uid, lines: Vec::new() }).await, "asks_gift");
+        let credit = counter.give(TillCommand::Answer(PromptAnswer::Gift(PromptAnswer::VOUCHER.to_owned()))).await;
+        let number = credit.receipt.expect("the credit is sold").accounts[0].number.clone();
+        let has_voucher = |paper: &Vec<String>| {
+            paper.iter().any(|line| line.trim() == number) && paper.iter().filter(|line| *line == CUT).count() == 3
+        };
+        eventually("the voucher", async || Some(shop.printer.paper()).filter(has_voucher)).await;
+        shop.printer.tear_off();
 
         counter.give(back(sale.uid, &[], TenderKind::Cash)).await;
         let paper = slip(&shop).await;

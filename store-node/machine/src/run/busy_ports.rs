@@ -2,11 +2,13 @@
 
 use std::io::{self, ErrorKind};
 use std::net::TcpListener;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use crate::upgrading::process_nodes::NodeRoster;
 
 const RETRY_INTERVAL: Duration = Duration::from_secs(3);
+/// The cashier still has to read the change.
+const PAUSE_AFTER_SALE: Duration = Duration::from_secs(30);
 
 #[derive(Default)]
 pub(super) struct BusyPorts {
@@ -27,7 +29,14 @@ impl BusyPorts {
         if self.addresses.is_empty() {
             return std::future::pending().await;
         }
-        while roster.has_open_sale() || self.addresses.iter().any(|address| TcpListener::bind(address).is_err()) {
+        let mut busy_until = Instant::now();
+        loop {
+            if roster.has_open_sale() {
+                busy_until = Instant::now() + PAUSE_AFTER_SALE;
+            }
+            if Instant::now() >= busy_until && self.addresses.iter().all(|address| TcpListener::bind(address).is_ok()) {
+                return;
+            }
             tokio::time::sleep(RETRY_INTERVAL).await;
         }
     }

@@ -8,10 +8,10 @@ use tui::model::{Dialog, DialogRow};
 
 use super::lists::digit;
 use super::{fields, warning_dialog};
-use crate::screen::{ItemQuestion, ItemQuestionRow, PromptDialog};
+use crate::screen::{ItemQuestion, ItemQuestionRow, PromptDialog, Screen};
 use crate::texts::ScreenTexts;
 
-pub(super) fn asking(asking: &PromptDialog, view: &TillView, texts: &ScreenTexts) -> Dialog {
+pub(super) fn asking(screen: &Screen, asking: &PromptDialog, view: &TillView, texts: &ScreenTexts) -> Dialog {
     let of_item = |title, name: &String, what| {
         (texts.tr(title), vec![DialogRow::Text(name.clone()), DialogRow::Text(what)], "foot-answer")
     };
@@ -50,6 +50,9 @@ pub(super) fn asking(asking: &PromptDialog, view: &TillView, texts: &ScreenTexts
             of_item("asks-quantity-title", name, texts.tr("asks-weight"))
         }
         TillPrompt::Quantity { name, .. } => of_item("asks-measure-title", name, texts.tr("asks-measure")),
+        TillPrompt::Gift { name } if screen.prompt.offers_voucher() => {
+            of_item("asks-gift-title", name, texts.tr("lead-store-credit"))
+        }
         TillPrompt::Gift { name } => of_item("asks-gift-title", name, texts.tr("lead-gift")),
         TillPrompt::Pin { name } => of_item("asks-pin-title", name, texts.tr("asks-pin")),
         TillPrompt::Item { code, items } => {

@@ -35,13 +35,14 @@ pub(crate) struct BalanceTags {
 impl BalanceTags {
     pub(crate) fn of(customer: &CustomerRecord, view: &TillView, texts: &ScreenTexts) -> BalanceTags {
         let Some(balances) = view.found_balances.get(&customer.id) else { return BalanceTags::default() };
-        let tag = |key, amount: Money| {
-            amount.is_positive().then(|| texts.tr_with(key, [("amount", texts.money(amount).into())]))
+        let tag = |key, amount: Money, text: String| {
+            amount.is_positive().then(|| texts.tr_with(key, [("amount", text.into())]))
         };
+        let in_money = |key, amount| tag(key, amount, texts.price(&view.place, amount));
         BalanceTags {
-            points: tag("customers-points", balances.points),
-            store_credit: tag("customers-credit", balances.store_credit),
-            owed: tag("customers-owes", balances.owed),
+            points: tag("customers-points", balances.points, texts.money(balances.points)),
+            store_credit: in_money("customers-credit", balances.store_credit),
+            owed: in_money("customers-owes", balances.owed),
         }
     }
 }

@@ -13,6 +13,7 @@ use messages::v1::orders::MUST_BE_SCANNED;
 use messages::v1::receipt::Receipt;
 use messages::v1::stock::ItemStock;
 use messages::v1::till::{ItemShown, OpenCheck, PriceExplanation, Printout};
+use messages::v1::view::TillView;
 use tui::model::{Dialog, DialogRow};
 
 use super::{NARROW, WIDE, sum};
@@ -27,7 +28,13 @@ use crate::texts::ScreenTexts;
 /// A question cannot be scrolled, so it names only this many unpaid orders.
 const PLACES_NAMED_MAX: usize = 8;
 
-pub(super) fn report(report: &InfoDialog, from: usize, texts: &ScreenTexts, now: DateTime<FixedOffset>) -> Dialog {
+pub(super) fn report(
+    report: &InfoDialog,
+    from: usize,
+    view: &TillView,
+    texts: &ScreenTexts,
+    now: DateTime<FixedOffset>,
+) -> Dialog {
     let (title, rows, width) = match report {
         InfoDialog::X { totals, open_checks, printout } => {
             let mut rows = printout_rows(printout.as_ref(), "paper-report-missing", texts);
@@ -52,7 +59,7 @@ pub(super) fn report(report: &InfoDialog, from: usize, texts: &ScreenTexts, now:
         }
         InfoDialog::Item(item) => (texts.tr("form-price"), item_rows(item, texts), WIDE),
         InfoDialog::Stock { item, stock } => (texts.tr("menu-stock"), stock_rows(item, stock, texts, now), WIDE),
-        InfoDialog::Balance(account) => (texts.tr("form-balance"), balance_rows(account, texts), WIDE),
+        InfoDialog::Balance(account) => (texts.tr("form-balance"), balance_rows(account, view, texts), WIDE),
         InfoDialog::ToScan(notes) => {
             let name = |note: &String| DialogRow::Text(note.trim_end_matches(MUST_BE_SCANNED).to_owned());
             (texts.tr("order-to-scan"), notes.iter().map(name).collect(), WIDE)
@@ -225,7 +232,7 @@ fn stock_rows(item: &ItemShown, stock: &ItemStock, texts: &ScreenTexts, now: Dat
     rows
 }
 
-fn balance_rows(account: &IdentifiedCustomer, texts: &ScreenTexts) -> Vec<DialogRow> {
+fn balance_rows(account: &IdentifiedCustomer, view: &TillView, texts: &ScreenTexts) -> Vec<DialogRow> {
     // The name of a gift card is that of its batch.
     let is_gift_card = account.wallets.iter().any(|state| state.wallet == Wallet::Gift);
     let holder = if is_gift_card || account.name.is_empty() { masked(&account.number) } else { account.name.clone() };
@@ -238,7 +245,9 @@ fn balance_rows(account: &IdentifiedCustomer, texts: &ScreenTexts) -> Vec<Dialog
             Wallet::Points => "field-points",
             Wallet::Stamps | Wallet::Credit => continue,
         };
-        rows.push(sum(texts, key, state.balance));
+        let is_points = state.wallet == Wallet::Points;
+        let right = if is_points { texts.money(state.balance) } else { texts.price(&view.place, state.balance) };
+        rows.push(DialogRow::Sum { left: texts.tr(key), right });
         let last_day = |day| DialogRow::Sum { left: texts.tr("balance-valid-until"), right: texts.date(day) };
         rows.extend(state.valid_until.map(last_day));
     }

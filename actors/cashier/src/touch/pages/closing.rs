@@ -117,7 +117,10 @@ fn card_panel(source: &PageSource<'_>, closing: &ShiftClosing) -> Option<FigureP
     let on_slip = closing.counted.cards;
     let taken = closing.totals.as_ref().map(|totals| totals.charged_by(TenderKind::Card));
     let taken = taken.filter(|taken| !taken.is_zero() || on_slip.is_some());
-    let sums = [("closing-taken", taken), ("closing-on-slip", on_slip)];
+    let has_tips =
+        closing.totals.as_ref().is_some_and(|totals| totals.tips.iter().any(|(by, _)| *by == TenderKind::Card));
+    let sums =
+        [(if has_tips { "closing-taken-with-tips" } else { "closing-taken" }, taken), ("closing-on-slip", on_slip)];
     let rows = Vec::from_iter(sums.into_iter().filter_map(|(key, sum)| Some(row(source, key, sum?))));
     let verdict = card_difference(closing).map(|difference| verdict(source, difference));
     (!rows.is_empty()).then(|| FigurePanel { icon: "card", title: source.texts.tr("field-cards"), rows, verdict })

@@ -50,6 +50,7 @@ struct TakenRow {
     quantity: String,
     name: String,
     note: String,
+    sum: String,
 }
 
 #[derive(Template)]
@@ -156,6 +157,7 @@ pub(super) fn side(source: &PageSource<'_>, dialog: &ReturnDialog, message: Opti
             quantity: texts.measure(row.taken, sold.unit),
             name: sold.name.clone(),
             note: note.unwrap_or_default(),
+            sum: sold_row(source, dialog, sold).paid,
         })
     });
 

@@ -225,6 +225,7 @@ struct SaleSide {
     texts: ScreenTexts,
     customer: CustomerHead,
     taken_back: Vec<ShownLine>,
+    cancel_exchange: Option<TouchButton>,
     rows: Vec<LineRow>,
     /// It says why goods that came back cannot be paid out yet.
     hint: Option<String>,
@@ -314,6 +315,8 @@ pub(super) fn side(source: &PageSource<'_>, message: Option<TouchMessage>) -> St
         texts: *texts,
         customer: CustomerHead::new(source),
         taken_back: view.exchange.iter().flat_map(|exchange| shown_lines(source, &exchange.lines, None)).collect(),
+        cancel_exchange: (view.exchange.is_some() && is_selling)
+            .then(|| source.button("menu-cancel-exchange", &ScreenTap::CancelExchange).icon("bin").class("btn danger")),
         rows: rows.collect(),
         hint: (view.exchange.is_some() && !has_goods).then(|| texts.tr("tap-exchange-needs-goods")),
         message,

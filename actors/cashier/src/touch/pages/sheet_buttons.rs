@@ -29,6 +29,7 @@ pub(super) fn of_stage(source: &PageSource<'_>, stage: ScreenStage) -> Vec<Touch
                 vec![source.button("tap-no", &ScreenTap::Back).dark(), key("tap-yes", "y")]
             }
             Some(TillPrompt::Item { .. }) => vec![back()],
+            _ if screen.prompt.offers_voucher() => vec![back(), key("tap-voucher", "F7").icon("printer"), next()],
             Some(TillPrompt::Quantity { unit, .. }) if unit.is_weight() && view.counter.has_scale => {
                 vec![back(), key("tap-weigh", "/").icon("scale"), next()]
             }

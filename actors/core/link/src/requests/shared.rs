@@ -14,7 +14,7 @@ use messages::v1::receipt::searching::ReceiptQuery;
 use messages::v1::receipt::{FoundReceipt, Receipt};
 use messages::v1::requests::{
     AskBusinessDay, AskSalvaged, BusinessDay, ClaimMark, ListParked, MailReceiptOutcome, MailReceiptRequest,
-    MarkClaimed, ParkedList, RecallOutcome, SaleBy, TakeParked,
+    MarkClaimed, MovedCash, ParkedList, RecallOutcome, SaleBy, TakeParked,
 };
 use messages::v1::stock::{AskStock, ItemStock};
 
@@ -190,6 +190,15 @@ impl LinkRequest for SalvagedReceiptsRpc {
     const ID: u32 = 51;
     type Params = AskSalvaged;
     type Response = Vec<Receipt>;
+}
+
+/// A till asks what was put into the drawer of its shift with this number, and taken out. Some of it may be salvaged.
+pub enum MovedCashRpc {}
+
+impl LinkRequest for MovedCashRpc {
+    const ID: u32 = 57;
+    type Params = u32;
+    type Response = MovedCash;
 }
 
 /// A till tells the head office of the customers whom it has added, until it gets them back in its catalogue. It is

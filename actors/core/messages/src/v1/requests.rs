@@ -103,6 +103,13 @@ pub struct AskSalvaged {
     pub after: u64,
 }
 
+/// The sums of the cash movements that a store has of one shift. Neither is below zero.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MovedCash {
+    pub cash_in: Money,
+    pub cash_out: Money,
+}
+
 /// Which business day is it in the store for a shift that opens now?
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AskBusinessDay {

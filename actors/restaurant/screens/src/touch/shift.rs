@@ -75,22 +75,24 @@ impl From<ShiftTap> for WaiterTap {
 /// Returns the rows about sales, payments, tips, and what is handed in.
 pub(super) fn cash_up_rows(it: &CashUp) -> [Vec<CashUpRow>; 4] {
     let row = |key, minor| CashUpRow { key, amount: Money::from_minor(minor) };
+    let to_pool = (it.pooled_tips != 0).then(|| row("shift-to-pool", -it.pooled_tips));
+    let tips = [row("shift-card-tips", it.card_tips), row("shift-cash-tips", it.cash_tips)].into_iter().chain(to_pool);
     [
-        vec![row("shift-dishes", it.sales), row("shift-service", it.service), row("tap-total", it.sales + it.service)],
+        vec![
+            row("shift-dishes", it.sales),
+            row("shift-service", it.service),
+            row("shift-sales-total", it.sales + it.service),
+        ],
         vec![
             row("shift-cards", it.card),
             row("shift-cash", it.cash),
             row("shift-other-tenders", it.other_tenders),
             row("shift-taken", it.card + it.cash + it.other_tenders),
         ],
-        vec![
-            row("shift-card-tips", it.card_tips),
-            row("shift-cash-tips", it.cash_tips),
-            row("shift-earned", it.card_tips + it.cash_tips),
-        ],
+        tips.chain([row("shift-earned", it.card_tips_kept() + it.cash_tips)]).collect(),
         vec![
             row("shift-cash", it.cash),
-            row("shift-card-tips", -it.card_tips_kept()),
+            row("shift-own-tips", -it.card_tips_kept()),
             row("shift-hand-in", it.hand_in()),
         ],
     ]
@@ -116,6 +118,11 @@ impl WaiterScreen {
         if let Some(shift) = self.touch.shift.as_mut().filter(|shift| shift.cash_up != CashUpState::Hidden) {
             shift.cash_up = cash_up.map_or(CashUpState::Unreachable, CashUpState::Shown);
         }
+    }
+
+    /// Its figures are those of one person at one moment.
+    pub(crate) fn close_cash_up(&mut self) {
+        self.touch.shift.take_if(|shift| shift.cash_up != CashUpState::Hidden);
     }
 
     fn cash_up_slip(&self, cash_up: &CashUp) -> Slip {

@@ -51,18 +51,26 @@ pub(crate) async fn check_refund_to_cards(
         return Ok(());
     }
     for part in parts.iter().filter(|part| part.kind == TenderKind::Gift) {
-        let lookup = Box::pin(CardLookup::new(till_state)).await;
         // A refund that its cards cannot take is refused when it is paid.
         let to_cards = Box::pin(refund_to_accounts(till_state, found, part.clone())).await.unwrap_or_default();
-        for number in to_cards.iter().filter_map(|to_card| to_card.number.as_deref()) {
-            if let Some(Identification::Declined(decline)) = Box::pin(lookup.ask_store(number)).await
-                && is_out_of_use(decline.code)
-            {
-                return Err(refused(SaleError::RefundToBlockedCard));
-            }
+        let numbers = Vec::from_iter(to_cards.iter().filter_map(|to_card| to_card.number.as_deref()));
+        if !Box::pin(blocked_cards(till_state, numbers)).await.is_empty() {
+            return Err(refused(SaleError::RefundToBlockedCard));
         }
     }
     Ok(())
+}
+
+/// Returns those of the cards that the store knows to be blocked or closed.
+pub(super) async fn blocked_cards<'a>(till_state: &TillState, numbers: Vec<&'a str>) -> Vec<&'a str> {
+    let lookup = CardLookup::new(till_state).await;
+    let mut blocked = Vec::new();
+    for number in numbers {
+        if matches!(lookup.ask_store(number).await, Some(Identification::Declined(it)) if is_out_of_use(it.code)) {
+            blocked.push(number);
+        }
+    }
+    blocked
 }
 
 fn is_out_of_use(code: DeclineCode) -> bool {

@@ -200,8 +200,8 @@ fn points_to_claw_back(
     movements
 }
 
-/// Splits a refund over the sale's payments from accounts of its kind and number, the last first. Refused if they have
-/// less left. A refund that involves no account stays as it is.
+/// Splits a refund over the sale's payments from accounts of its kind and number, the last first and blocked cards
+/// last. Refused if they have less left. A refund that involves no account stays as it is.
 pub(crate) async fn refund_to_accounts(
     till_state: &TillState,
     found: &FoundReceipt,
@@ -214,7 +214,12 @@ pub(crate) async fn refund_to_accounts(
         return Ok(vec![refund]);
     }
 
-    let paid = paid_by(found, refund.kind, refund.number.as_deref());
+    let mut paid = paid_by(found, refund.kind, refund.number.as_deref());
+    if wallet == Wallet::Gift && paid.len() > 1 {
+        let numbers = Vec::from_iter(paid.iter().map(|operation| operation.number.as_str()));
+        let blocked = Box::pin(super::gift::blocked_cards(till_state, numbers)).await;
+        paid.sort_by_key(|operation| blocked.contains(&operation.number.as_str()));
+    }
     let mut parts = Vec::new();
     let mut rest = refund.amount;
     for operation in paid {

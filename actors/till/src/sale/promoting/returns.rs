@@ -3,7 +3,10 @@
 use std::collections::BTreeMap;
 
 use domain::money::Money;
-use domain::promotion::{Basket, Promotion, PromotionRules, PromotionSummary, PromotionVerdict, coupon};
+use domain::promotion::{
+    Basket, ConsideredPromotion, Promotion, PromotionRules, PromotionSummary, PromotionVerdict, coupon,
+};
+use domain::receipt::off::OffBy;
 use domain::receipt::{NewLine, ReceiptKind, ReceiptOpening};
 use domain::returns::{SaleTerms, SoldBasket};
 use domain::tender::TenderKind;
@@ -107,4 +110,20 @@ pub(crate) async fn price_return(
     let is_emptied = !coupons.is_empty() && basket.is_emptied_by(returning) && !basket.is_emptied_by(&[]);
     let uses = coupons.iter().filter_map(use_of);
     Ok(is_emptied.then(|| PromotionSummary { uses: uses.collect(), ..PromotionSummary::default() }))
+}
+
+/// Adds to a return's report the promotions that `sale` has given its `returning` lines, so that its paper names them.
+pub(crate) fn with_promotion_names(
+    report: Option<PromotionSummary>,
+    sale: &Sale,
+    returning: &[NewLine],
+) -> Option<PromotionSummary> {
+    let of_sale = sale.promotions.iter().flat_map(|report| &report.considered);
+    let taken = of_sale.filter(|entry| entry.verdict == PromotionVerdict::Taken).filter_map(|entry| {
+        let has_it = |line: &NewLine| line.off.iter().any(|off| off.by == OffBy::Promotion(entry.promotion));
+        let lines = Vec::from_iter((1..).zip(returning).filter(|(_, line)| has_it(line)).map(|(number, _)| number));
+        (!lines.is_empty()).then(|| ConsideredPromotion { lines, ..entry.clone() })
+    });
+    let considered = Vec::from_iter(taken);
+    if considered.is_empty() { report } else { Some(PromotionSummary { considered, ..report.unwrap_or_default() }) }
 }

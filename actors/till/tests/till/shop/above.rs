@@ -7,8 +7,8 @@ use chrono::NaiveDate;
 use domain::ids::{ReceiptId, TillId};
 use link::requests::{
     AskAbove, AuthoriseRpc, BusinessDayRpc, ClaimMarkRpc, FindSaleRpc, IdentifyRpc, LinkRequest, ListParkedRpc,
-    ProgramRpc, ReleaseRpc, RequestError, RequestRefusal, SalvagedReceiptsRpc, StoreTimeRpc, TakeParkedRpc,
-    TillOperationsRpc,
+    MovedCashRpc, ProgramRpc, ReleaseRpc, RequestError, RequestRefusal, SalvagedReceiptsRpc, StoreTimeRpc,
+    TakeParkedRpc, TillOperationsRpc,
 };
 use messages::codec::{from_body, to_body};
 use messages::v1::accounts::{IdentifyCustomer, ReleaseHold};
@@ -93,6 +93,7 @@ impl Handle<AskAbove> for Above {
                 None => Err(RequestError::refused("no day".to_owned())),
             },
             SalvagedReceiptsRpc::ID => Ok(to_body(&Vec::<Receipt>::new())),
+            MovedCashRpc::ID => Ok(to_body(&messages::v1::requests::MovedCash::default())),
             StoreTimeRpc::ID => Err(RequestError::refused("it has no clock".to_owned())),
             ProgramRpc::ID => {
                 let software = knows.software.clone().ok_or_else(|| RequestError::refused("not known".to_owned()));

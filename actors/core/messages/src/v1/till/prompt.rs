@@ -76,8 +76,14 @@ pub enum PromptAnswer {
     Serial(String),
     Price(Money),
     Quantity(Quantity),
+    /// It is a card's number. Store credit also takes [`PromptAnswer::VOUCHER`].
     Gift(String),
     Pin(String),
     /// The shift is to open with the clock as it is.
     ClockAccepted,
+}
+
+impl PromptAnswer {
+    /// In place of a gift card's number, this has the till make one up and print it.
+    pub const VOUCHER: &str = "voucher";
 }
