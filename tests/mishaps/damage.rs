@@ -181,6 +181,7 @@ fn salvaged_receipts_settle_a_drawer_that_was_counted_and_bring_a_shift_that_was
         till.start().await;
         let mut keyboard = till.keyboard(3).await;
         keyboard.shows("An earlier shift is open").await;
+        keyboard.sell_milk().await;
         keyboard.close_shift().await;
         let over_short = async || {
             let shifts = owner.json("/api/v1/reports/shifts").await;
@@ -191,7 +192,7 @@ fn salvaged_receipts_settle_a_drawer_that_was_counted_and_bring_a_shift_that_was
         server.stop();
         assert!(server.command(&["salvage", lost.to_str().unwrap()]).unwrap().contains("2 new receipts"));
         server.start().await;
-        shows(&owner, SALES, "\"3.00\"").await;
+        shows(&owner, SALES, "\"4.00\"").await;
         assert_eq!((before - over_short().await.unwrap()).to_string(), "0.60");
         shows(&owner, "/api/v1/reports/shifts", "\"shift\":\"2\"").await;
     });

@@ -186,13 +186,9 @@ async fn run_nodes(
         }
         let own = HqSettings { first_run: first_run.clone(), sections, ..own };
         if let Err(error) = running.add_head_office(&settings, own).await {
-            let is_port_busy = busy_ports.note(&error, &listen);
+            busy_ports.note(&error, &listen);
             let is_damaged = failed_starts::is_damage(&error);
-            if is_port_busy && settings.guided_setup && !with_screen && !trial::is_on_trial() {
-                tracing::error!(listen, "another program has the pages' port; the tills' server starts anyway");
-            } else {
-                sell_despite(error, "the head office", &settings, with_screen)?;
-            }
+            sell_despite(error, "the head office", &settings, with_screen)?;
             if is_damaged {
                 running.damage_notice = damage_notice::serve(&listen).await;
             }

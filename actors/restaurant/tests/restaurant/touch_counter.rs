@@ -61,7 +61,7 @@ fn a_coffee_to_go_takes_two_taps_and_the_guest_chooses_a_tip_on_the_display() {
         assert_eq!(receipts, ["takeaway 160.00 0.00", "takeaway 120.00 0.00", "counter 200.00 10.00"]);
         evening.cafe.printed(3).await;
 
-        evening.taps(&["Espresso", "Orders"], "104").await;
+        evening.taps(&["Espresso", "Tables"], "104").await;
         evening.tablet.browser.holds("document.querySelector('.bar nav .count')?.textContent === '1'").await;
 
         let code = pairings.make_code(ScreenRole::SelfCheckout, TimeDelta::minutes(10)).expect("a code");
@@ -131,23 +131,31 @@ fn a_tab_is_held_closed_tipped_and_cashed_up_and_its_bartender_clocks_out() {
 #[ignore = "needs Chromium, its driver, and AXE_SCRIPT, the path of axe.min.js"]
 fn a_decline_stays_with_its_payment_and_each_card_of_a_check_gets_a_slip() {
     in_system(async {
-        let evening = TouchEvening::begin_with(Plan { has_fiscal_devices: false, ..plan() }, |_| {}).await;
+        let (file, bank) = Bar::connect("stripe").await;
+        let terminal = &bank.as_ref().expect("a terminal").0;
+        let plan = Plan { has_fiscal_devices: false, ..plan() };
+        let evening = TouchEvening::begin_with(plan, |it| it.till_file = serde_json::from_value(file).unwrap()).await;
         put_settings(&evening, "tips", json!({ "asked": "on_slip" })).await;
         let devices = evening.cafe.chain.emulated_devices(&evening.cafe.store, TillId(1)).expect("its devices");
         evening.taps(&["Table 3", "2", "Drinks", "Espresso", "Send"], "Kitchen has it").await;
         evening.taps(&["Pay", "Cash or other"], "Exact").await;
-        devices.card_terminal.set_fault(InjectedFault::Refuse(51));
+        terminal.set_fault(InjectedFault::Refuse(51));
         evening.taps(&["Card"], "declined").await;
         evening.tablet.tap("Gift card").await;
         evening.tablet.hides("declined").await;
         evening.taps(&["Back"], "Exact").await;
 
-        devices.card_terminal.set_fault(InjectedFault::None);
+        terminal.set_fault(InjectedFault::None);
         evening.tablet.tap_all(&["3", "0"]).await;
         evening.taps(&["Card"], "146.00").await;
         evening.taps(&["Card"], "Paid").await;
-        let slips = || devices.printer.paper().iter().filter(|line| line.contains("MERCHANT")).count();
-        sandbox::until("two slips", async || (slips() == 2).then_some(())).await;
+        // A slip has three lines to write on.
+        let has_two_slips = async || {
+            let paper = devices.printer.paper();
+            let blanks = paper.iter().filter(|line| line.ends_with("____")).count();
+            if blanks == 6 { Ok(()) } else { Err(paper.join("\n")) }
+        };
+        harness::eventually("two slips", PATIENCE, std::time::Duration::from_millis(50), has_two_slips).await;
         evening.end().await;
     });
 }

@@ -220,7 +220,7 @@ fn added_taxes_stand_between_the_subtotal_and_the_total() {
 
         let other = counter.sale(&[("1", "PAN")], "115.00").await;
         slip(&shop).await;
-        assert_eq!(counter.refused(TillCommand::StoreCredit { of: other.uid, lines: Vec::new() }).await, "asks_gift");
+        counter.asked(TillCommand::StoreCredit { of: other.uid, lines: Vec::new() }).await;
         let credit = counter.give(TillCommand::Answer(PromptAnswer::Gift(PromptAnswer::VOUCHER.to_owned()))).await;
         let number = credit.receipt.expect("the credit is sold").accounts[0].number.clone();
         let has_voucher = |paper: &Vec<String>| {

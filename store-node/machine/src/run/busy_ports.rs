@@ -15,11 +15,15 @@ pub(super) struct BusyPorts {
     addresses: Vec<String>,
 }
 
+pub(super) fn is_address_in_use(error: &anyhow::Error) -> bool {
+    let mut causes = error.chain().filter_map(|cause| cause.downcast_ref::<io::Error>());
+    causes.any(|cause| cause.kind() == ErrorKind::AddrInUse)
+}
+
 impl BusyPorts {
     /// Returns whether `error` has come from `address`, and that is in use.
     pub(super) fn note(&mut self, error: &anyhow::Error, address: &str) -> bool {
-        let mut causes = error.chain().filter_map(|cause| cause.downcast_ref::<io::Error>());
-        let is_busy = causes.any(|cause| cause.kind() == ErrorKind::AddrInUse) && TcpListener::bind(address).is_err();
+        let is_busy = is_address_in_use(error) && TcpListener::bind(address).is_err();
         self.addresses.extend(is_busy.then(|| address.to_owned()));
         is_busy
     }

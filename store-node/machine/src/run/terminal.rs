@@ -4,6 +4,8 @@ use access::sign_in::FIRST_NAME;
 use cashier::touch::PairingBook;
 use rollout::local::trial;
 
+use super::busy_ports::is_address_in_use;
+use super::failed_starts::is_damage;
 use crate::nodes;
 use crate::settings::StoreSettings;
 
@@ -43,14 +45,16 @@ fn has_paired_screens(settings: &StoreSettings) -> bool {
     settings.touch.is_some() && settings.till_numbers().into_iter().any(is_paired)
 }
 
-/// A cashier must be able to sell without the servers. A service without screens exits, so that it is restarted.
+/// A cashier must be able to sell without the servers. A service without screens exits, so that it is restarted,
+/// unless it is an owner's own shop and has something to wait for or to tell.
 pub(super) fn sell_despite(
     error: anyhow::Error,
     node: &str,
     settings: &StoreSettings,
     with_screen: bool,
 ) -> anyhow::Result<()> {
-    if trial::is_on_trial() || (!with_screen && !has_paired_screens(settings)) {
+    let stays_up = settings.guided_setup && (is_damage(&error) || is_address_in_use(&error));
+    if trial::is_on_trial() || !(with_screen || stays_up || has_paired_screens(settings)) {
         return Err(error);
     }
     tracing::error!(node, error = format!("{error:#}"), "start failed; the till opens anyway");
