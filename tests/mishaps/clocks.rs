@@ -155,7 +155,11 @@ fn after_a_month_away_one_confirmation_lets_cards_expire_and_a_token_says_why_it
         );
         assert_eq!(owner.json(&balance).await["balance"], "50.00");
 
+        shop.sell(1).await;
+        shows(&owner, "/api/v1/misdated-receipts", "clock_in_doubt").await;
         confirm_time(&owner).await;
+        let is_trusted = async || (!owner.page("/api/v1/misdated-receipts").await.contains("clock_in")).then_some(());
+        until("the receipt is trusted without another sale", is_trusted).await;
         shows(&owner, &balance, "\"balance\":\"0.00\"").await;
         offer_gift_card(&mut shop, &balance).await;
         shop.terminal().shows("this gift card has expired").await;

@@ -308,6 +308,33 @@ fn a_new_computer_backs_up_to_the_disk_that_it_was_restored_from() {
 
 #[test]
 #[ignore = "slow"]
+fn the_first_page_refuses_the_backup_of_a_later_version() {
+    in_system(async {
+        let disk = tempfile::tempdir().unwrap();
+        let old = ShopComputer::set_up("store").await;
+        let owner = old.owner().await;
+        let chosen = owner.send_json(Method::PUT, "/api/v1/backups/place", &json!({ "folder": disk.path() })).await;
+        let office = Database::open_sqlite::<ServerMigrator>(&old.path("data/hq/hq.sqlite")).await.unwrap();
+        let later_step = "INSERT INTO seaql_migrations (version, applied_at) VALUES ('m29990101_later', 1)";
+        db::scratch::run(&office.writer, later_step, []).await.unwrap();
+        office.close().await.unwrap();
+        back_up(&owner).await;
+        drop(old);
+
+        let mut new = ShopComputer::new();
+        let link_key = new.link_key().await;
+        let recovery_key = chosen["recovery_key"].as_str().unwrap();
+        let place = disk.path().to_str().unwrap();
+        let form = [("key", link_key.as_str()), ("place", place), ("recovery_key", recovery_key)];
+        assert_eq!(new.post_openly("/start/restore", &form).await, StatusCode::SEE_OTHER);
+        let page = format!("/start/restore?key={link_key}");
+        until("the refusal", async || new.open_page(&page).await.filter(|page| page.contains("later version"))).await;
+        assert!(!new.path("backup-to-restore").exists());
+    });
+}
+
+#[test]
+#[ignore = "slow"]
 fn the_only_owner_gets_a_new_password_from_the_shops_own_program() {
     in_system(async {
         let shop = ShopComputer::set_up("store").await;

@@ -63,7 +63,7 @@ fn tax_is_charged_on_what_promotions_and_discounts_leave_at_the_combined_rate() 
 {"do":"pay","id":"sold","tender":"cash","amount":"20.69","expect":{"receipt.discount":"11.00","receipt.tax.subtotal":"19.00","receipt.tax.taxes.0.amount":"0.76"}}
 {"do":"sell","code":"COAT"}
 {"do":"exchange","of":"@sold","lines":[],"expect":{"due":"187.31"}}
-{"do":"pay","tender":"cash","amount":"187.31","expect":{"receipt.total":"208.00","returned.total":"20.69","returned.tax.taxes.0.amount":"0.76"}}
+{"do":"pay","tender":"cash","amount":"187.31","expect":{"receipt.total":"208.00","returned.total":"20.69","returned.promotions.considered.0.name":"3 for 2","returned.tax.taxes.0.amount":"0.76"}}
 {"do":"sell","code":"NOT-LISTED","price":"100.00"}
 {"do":"pay","tender":"cash","amount":"50.00","expect":{"due":"58.88"}}
 {"do":"undo_tender"}

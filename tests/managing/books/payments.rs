@@ -103,6 +103,26 @@ fn the_screen_gives_store_credit() {
     });
 }
 
+#[test]
+fn gift_cards_that_are_given_away_are_an_expense() {
+    in_system(async {
+        let shop = british_shop::open(Product::Store).await;
+        let owner = shop.visitor("admin").await;
+        for (label, value, given_away) in [("Prizes", "5.00", "true"), ("Sold to a firm", "20.00", "")] {
+            let batch =
+                [("do", "issue"), ("label", label), ("count", "2"), ("value", value), ("given_away", given_away)];
+            owner.submit("/accounts/gift", &batch).await;
+        }
+        let booked = async || {
+            let balances = balances(&owner, "from=2026-01-01&to=2099-12-31").await;
+            let of = |account| balances.get(account).map(|sum| sum.abs().to_string()).unwrap_or_default();
+            ([of("gift_cards"), of("goodwill"), of("outside")] == ["50.00", "10.00", "40.00"]).then_some(())
+        };
+        sandbox::until("both batches in the books", booked).await;
+        shop.close().await;
+    });
+}
+
 const GROWING_DISCOUNT: &str = r#"{"do":"sell","code":"MUG"}
 {"do":"discount","percent":"50","reason":"chipped","approver":"9"}
 {"do":"sell","code":"LAMP","quantity":"10"}

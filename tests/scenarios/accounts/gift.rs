@@ -3,7 +3,7 @@
 use domain::ids::OperatorNumber;
 use domain::loyalty::gift::GiftRefusal;
 use domain::tender::{TenderKind, Wallet};
-use messages::v1::till::TillCommand;
+use messages::v1::till::{ReturnLine, TillCommand};
 use processing::desk::changes::{submit, wallet_by_number};
 use processing::desk::gift::{GiftCardBatch, block, issue};
 use processing::machine::InputTime;
@@ -69,6 +69,26 @@ fn a_gift_card_is_not_taken_for_unknown_goods() {
     check(
         &[rules(json!({}), json!({})), scanned(GIFT, "gift_card_scanned"), scanned(&mistyped, "unknown_code")].concat(),
     );
+}
+
+#[test]
+fn a_part_refund_goes_to_the_card_that_is_not_blocked() {
+    let other = domain::loyalty::gift::gift_number("2777", 7);
+    let loaded = [load("150"), line(&other, "50", ok()), paid("50", ok()), SETTLE.to_owned()].concat();
+    let by_other = step(json!({"do": "pay", "tender": "gift", "number": other, "amount": "50"}));
+    let sold = [rules(json!({}), json!({})), open_till("S1", 2), loaded, goods(2), redeem("150", ok()), by_other];
+    check_and(&sold.concat(), async |chain| {
+        let number = other.clone();
+        let blocked = chain.hq().expect("hq").accounts().ask(Vec::new(), move |root, _| block(root, &number)).await;
+        blocked.expect("an answer").expect("blocked");
+        chain.settle(sandbox::PATIENCE).await.expect("the store knows");
+        let till = place("S1", 2);
+        let found = ask(chain, &till, TillCommand::FindSale { text: "3".to_owned() }).await.expect("the sale").found;
+        let lines = vec![ReturnLine { line: 1, quantity: domain::quantity::Quantity::ONE, reason: None }];
+        let refund = TillCommand::Return { of: found.map(|found| found.receipt.uid), lines, tender: TenderKind::Gift };
+        let returned = ask(chain, &till, refund).await.expect("refunded").receipt.expect("a return");
+        assert_eq!(Vec::from_iter(returned.accounts.iter().map(|moved| moved.number.as_str())), [GIFT]);
+    });
 }
 
 #[test]
