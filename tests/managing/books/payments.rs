@@ -106,7 +106,8 @@ fn the_screen_gives_store_credit() {
 #[test]
 fn gift_cards_that_are_given_away_are_an_expense() {
     in_system(async {
-        let shop = british_shop::open(Product::Store).await;
+        let mut shop = british_shop::open(Product::Store).await;
+        shop.run(&opening("11-02", "1")).await;
         let owner = shop.visitor("admin").await;
         for (label, value, given_away) in [("Prizes", "5.00", "true"), ("Sold to a firm", "20.00", "")] {
             let batch =
@@ -114,11 +115,14 @@ fn gift_cards_that_are_given_away_are_an_expense() {
             owner.submit("/accounts/gift", &batch).await;
         }
         let booked = async || {
-            let balances = balances(&owner, "from=2026-01-01&to=2099-12-31").await;
-            let of = |account| balances.get(account).map(|sum| sum.abs().to_string()).unwrap_or_default();
-            ([of("gift_cards"), of("goodwill"), of("outside")] == ["50.00", "10.00", "40.00"]).then_some(())
+            let sums = listed(&british_shop::debits(&owner, &day("11-02")).await);
+            if sums == "cash 500.00, gift_cards -50.00, goodwill 10.00, outside 40.00, safe -500.00" {
+                Ok(())
+            } else {
+                Err(sums)
+            }
         };
-        sandbox::until("both batches in the books", booked).await;
+        harness::eventually("both batches", sandbox::PATIENCE, std::time::Duration::from_millis(100), booked).await;
         shop.close().await;
     });
 }

@@ -3,7 +3,8 @@
 use chrono::TimeDelta;
 use domain::ids::TillId;
 use domain::money::Money;
-use emulators::fault::InjectedFault;
+use emulators::emulator::Emulator;
+use emulators::escpos::PrinterHandle;
 use messages::v1::machines::ScreenRole;
 use messages::v1::receipt::Receipt;
 use sandbox::cafe::Plan;
@@ -131,27 +132,29 @@ fn a_tab_is_held_closed_tipped_and_cashed_up_and_its_bartender_clocks_out() {
 #[ignore = "needs Chromium, its driver, and AXE_SCRIPT, the path of axe.min.js"]
 fn a_decline_stays_with_its_payment_and_each_card_of_a_check_gets_a_slip() {
     in_system(async {
-        let (file, bank) = Bar::connect("stripe").await;
+        let (mut file, bank) = Bar::connect("stripe").await;
+        let printer = PrinterHandle::new();
+        let listener = printer.tcp(([127, 0, 0, 1], 0).into()).await.expect("a port");
+        file["printer"] = json!(listener.address().to_string());
         let terminal = &bank.as_ref().expect("a terminal").0;
         let plan = Plan { has_fiscal_devices: false, ..plan() };
         let evening = TouchEvening::begin_with(plan, |it| it.till_file = serde_json::from_value(file).unwrap()).await;
         put_settings(&evening, "tips", json!({ "asked": "on_slip" })).await;
-        let devices = evening.cafe.chain.emulated_devices(&evening.cafe.store, TillId(1)).expect("its devices");
         evening.taps(&["Table 3", "2", "Drinks", "Espresso", "Send"], "Kitchen has it").await;
         evening.taps(&["Pay", "Cash or other"], "Exact").await;
-        terminal.set_fault(InjectedFault::Refuse(51));
+        terminal.inject("refuse 51").expect("a known fault");
         evening.taps(&["Card"], "declined").await;
         evening.tablet.tap("Gift card").await;
         evening.tablet.hides("declined").await;
         evening.taps(&["Back"], "Exact").await;
 
-        terminal.set_fault(InjectedFault::None);
+        terminal.inject("none").expect("a known fault");
         evening.tablet.tap_all(&["3", "0"]).await;
         evening.taps(&["Card"], "146.00").await;
         evening.taps(&["Card"], "Paid").await;
         // A slip has three lines to write on.
         let has_two_slips = async || {
-            let paper = devices.printer.paper();
+            let paper = printer.paper();
             let blanks = paper.iter().filter(|line| line.ends_with("____")).count();
             if blanks == 6 { Ok(()) } else { Err(paper.join("\n")) }
         };

@@ -28,7 +28,11 @@ fn a_shelf_label_says_what_its_price_is_for() {
     assert_eq!(unit_line(Unit::Kilogram), "per kg");
     assert_eq!(unit_line(Unit::Gram), "per g · 2500.00 per kg");
     assert_eq!(unit_line(Unit::Ounce), "per oz · 40.00 per lb");
-    let bottled = Item { contents: Some("2 l / 1 l".to_owned()), deposit: Some(ItemCode("D".to_owned())), ..item("C", "Cola", 250) };
+    let bottled = Item {
+        contents: Some("2 l / 1 l".to_owned()),
+        deposit: Some(ItemCode("D".to_owned())),
+        ..item("C", "Cola", 250)
+    };
     assert_eq!(content(&bottled).unit, "2 l · 1.25 per l · plus deposit");
     let open_price = Some([Money::from_minor(100), Money::from_minor(900)]);
     assert_eq!(content(&Item { open_price, ..item("ROSE", "Roses", 100) }).price, "");
