@@ -195,6 +195,7 @@ fn salvaged_receipts_settle_a_drawer_that_was_counted_and_bring_a_shift_that_was
         shows(&owner, SALES, "\"4.00\"").await;
         assert_eq!((before - over_short().await.unwrap()).to_string(), "0.60");
         shows(&owner, "/api/v1/reports/shifts", "\"shift\":\"2\"").await;
+        assert_eq!(owner.json("/api/v1/reports/shifts").await[0]["receipts"], 3);
     });
 }
 

@@ -200,6 +200,8 @@ async fn take_unsent_shifts(
             let copy = DocumentCopy { id: sent.id, created_ms: sent.created_ms, document, position };
             if take_copy(transaction, &copy, till).await? == ApplyOutcome::Applied {
                 new_shift = opened.or(new_shift);
+                let advice = "if it is open, count its drawer on the page Cash";
+                tally.left_out.extend(opened.map(|shift| format!("  shift {shift} was opened there; {advice}")));
             }
         }
     }

@@ -113,6 +113,7 @@ pub(crate) struct Drawer {
     /// Receipts have left this in it.
     takings: Money,
     pub(crate) closing: Option<DrawerClosing>,
+    has_later_shift: bool,
 }
 
 impl Drawer {
@@ -157,6 +158,11 @@ impl Drawer {
     pub(crate) fn expected(&self) -> Money {
         let so_far = || self.float + self.takings + self.changes().sum::<Money>();
         self.closing.as_ref().map_or_else(so_far, |closing| closing.expected)
+    }
+
+    /// Tells whether no till will close it, so that the office may count it.
+    pub(crate) fn is_overdue(&self, now_ms: i64) -> bool {
+        self.has_later_shift || now_ms - self.opened_ms > SHIFT_MAX.num_milliseconds()
     }
 
     /// It is below zero.
@@ -352,6 +358,8 @@ async fn assemble(
     let Some(first) = shifts.first() else { return Ok(Vec::new()) };
     let emptied = EmptiedDrawers::read(db, &first.store).await?;
     let mut floats_found = floats_found(db, &shifts, &emptied).await?;
+    let select = "SELECT till, store, shift FROM till_state WHERE store = $1";
+    let latest: Vec<DrawerId> = db::sql(select, [(&first.store).into()]).fetch_rows(db).await?;
     let drawer = |row: shift::Model| {
         let key = drawer_key(row.till, row.shift);
         let taken = takings.iter().find(|taken| taken.till == row.till && taken.shift == row.shift);
@@ -367,6 +375,7 @@ async fn assemble(
             moves: moves.remove(&key).unwrap_or_default(),
             takings: Money::from_minor(taken.map_or(0, |taken| taken.cash)),
             closing: closing_of(&row, explanation.clone(), emptied.float_left_by(&row)),
+            has_later_shift: latest.iter().any(|last| last.till == row.till && last.shift > row.shift),
             operator: row.operator,
         };
         drawer.closed_by_office(explanation)
@@ -421,11 +430,6 @@ pub(crate) async fn paid_out(db: &dyn Executor, store: &str, key: &str) -> Resul
         return Ok(None);
     };
     Ok(paid_outs(db, store, at_ms..=at_ms).await?.into_iter().find(|paid| paid.key == key))
-}
-
-/// Tells whether a shift has been open for so long that the office may count its drawer.
-pub(crate) fn is_overdue(opened_ms: i64, now_ms: i64) -> bool {
-    now_ms - opened_ms > SHIFT_MAX.num_milliseconds()
 }
 
 /// Its count was far from the books, and nobody has said why.

@@ -286,10 +286,13 @@ pub(crate) async fn add(
                 Some(id) => id.shift(reader).await?,
                 None => None,
             };
-            let is_closed = shift.as_ref().is_some_and(|shift| shift.closed_ms.is_some());
-            let is_overdue = shift.and_then(|shift| shift.opened_ms).is_some_and(|ms| drawers::is_overdue(ms, at_ms));
-            if let Some(id) = id.filter(|_| !is_closed) {
-                expected = drawers::one(reader, &id).await?.map(|drawer| drawer.expected());
+            let is_closed = shift.is_some_and(|shift| shift.closed_ms.is_some());
+            let mut is_overdue = false;
+            if let Some(id) = id.filter(|_| !is_closed)
+                && let Some(drawer) = drawers::one(reader, &id).await?
+            {
+                expected = Some(drawer.expected());
+                is_overdue = drawer.is_overdue(at_ms);
             }
             expect_that!(errors, is_closed || is_overdue, "about", "bad-cash-drawer");
             expect_that!(errors, is_closed || !is_overdue || amount.is_some(), "amount", "bad-empty");

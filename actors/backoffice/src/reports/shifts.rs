@@ -14,6 +14,8 @@ use super::rows::{StoredShiftKey, count_tip_changes, local_ms, of_shifts, openin
 use super::sum_columns::sum_as;
 use super::trade_spec;
 
+const SHIFT_KEY: [&str; 3] = ["store", "till", "shift"];
+
 pub struct ShiftsReport;
 
 impl Report<DatabaseConnection> for ShiftsReport {
@@ -29,15 +31,25 @@ impl Report<DatabaseConnection> for ShiftsReport {
 async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
     let mut rows = Vec::new();
     let shifts = shifts(database, arguments, Condition::all()).await?;
-    let mut open = running_totals(database, arguments).await?;
+    let mut open = running_totals(database, within(arguments).add(Expr::cust("totals IS NULL"))).await?;
     let mut net_sales = net_sales(database, arguments).await?;
     for shift in shifts {
-        let figures = match &shift.totals {
+        let key = StoredShiftKey::of(&shift);
+        let mut figures = match &shift.totals {
             Some(body) => closing_figures(&read_of(&shift, body)?),
-            None => open.remove(&StoredShiftKey::of(&shift)).unwrap_or_default(),
+            None => open.remove(&key).unwrap_or_default(),
         };
+        let stored = net_sales.remove(&key);
+        // A Z report lacks the receipts that were salvaged after it.
+        if let Some(stored) = stored.as_ref().filter(|stored| stored.receipts > figures.receipts)
+            && stored.receipts - count_tip_changes(database, &key, &(stored.first_day..=stored.last_day)).await?
+                > figures.receipts
+        {
+            let own = Expr::tuple(SHIFT_KEY.map(Expr::col)).in_tuples([(key.store.as_str(), key.till, key.shift)]);
+            figures = running_totals(database, Condition::all().add(own)).await?.remove(&key).unwrap_or(figures);
+        }
         let is_counted = crate::cash::drawers::closed_by(&shift).is_none_or(|closed| !closed.not_counted);
-        rows.push(ShiftRow { is_counted, net_sales: net_sales.remove(&StoredShiftKey::of(&shift)), shift, figures });
+        rows.push(ShiftRow { is_counted, net_sales: stored.map(|stored| stored.net_sales), shift, figures });
     }
 
     let report = of_shifts(rows, |row| &row.shift)
@@ -113,15 +125,13 @@ struct KindTotal {
     last_day: NaiveDate,
 }
 
-/// Running totals of open shifts, keyed by store, till and shift number.
+/// Adds up the stored receipts of the shifts that `chosen` selects.
 async fn running_totals(
     database: &DatabaseConnection,
-    arguments: &ReportArguments,
+    chosen: Condition,
 ) -> Result<HashMap<StoredShiftKey, ShiftFigures>, ReportError> {
     let mut open = Query::select();
-    open.columns(["store", "till", "shift"])
-        .from("shift")
-        .cond_where(within(arguments).add(Expr::cust("totals IS NULL")));
+    open.columns(SHIFT_KEY).from("shift").cond_where(chosen);
     let mut select = Query::select();
     select
         .columns(["store", "till", "shift", "kind"])
@@ -162,24 +172,29 @@ struct ShiftNetSales {
     till: i64,
     shift: i64,
     net_sales: i64,
+    receipts: i64,
+    first_day: NaiveDate,
+    last_day: NaiveDate,
 }
 
 /// A shift that has begun in the period may have sold on later days too.
 async fn net_sales(
     database: &DatabaseConnection,
     arguments: &ReportArguments,
-) -> Result<HashMap<StoredShiftKey, i64>, ReportError> {
+) -> Result<HashMap<StoredShiftKey, ShiftNetSales>, ReportError> {
     if arguments.is_before_upgrade {
         return Ok(HashMap::new());
     }
-    let key = ["store", "till", "shift"];
+    let key = SHIFT_KEY;
     let begun = Query::select().columns(key).from("shift").cond_where(within(arguments)).take();
     let mut select = Query::select();
     select.columns(key).expr(Expr::cust(sum_as("net_sales", "net_sales"))).from("sales_shift");
+    select.expr(Expr::cust(sum_as("receipts", "receipts")));
+    select.expr(Expr::cust("MIN(business_day) AS first_day, MAX(business_day) AS last_day"));
     select.and_where(Expr::tuple(key.map(Expr::col)).in_subquery(begun)).group_by_columns(key);
     let rows: Vec<ShiftNetSales> = select.fetch_rows(database).await?;
     Ok(rows
         .into_iter()
-        .map(|row| (StoredShiftKey { store: row.store, till: row.till, shift: row.shift }, row.net_sales))
+        .map(|row| (StoredShiftKey { store: row.store.clone(), till: row.till, shift: row.shift }, row))
         .collect())
 }

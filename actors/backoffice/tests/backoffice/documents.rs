@@ -150,7 +150,7 @@ async fn cash_and_shifts() {
             kind,
         })
     };
-    let closed = ShiftClosed {
+    let mut closed = ShiftClosed {
         pieces: vec![
             DenominationCount { worth: money("50.00"), count: 1 },
             DenominationCount { worth: money("10.00"), count: 2 },
@@ -160,6 +160,9 @@ async fn cash_and_shifts() {
         approver: Some(OperatorNumber("1".to_owned())),
         ..closing("S1", 1, 1, "2026-11-25T22:00:00+03:00", std::slice::from_ref(&sold))
     };
+    closed.totals.cash_in = money("5.00");
+    closed.totals.cash_out = money("25.00");
+    closed.totals.cash_expected = money("100.00");
     let mut later = sale("S1", 2, "2026-11-26T09:15:00+03:00", TenderKind::Cash, &[("10", "1", "10.00", "10")]);
     later.shift = 2;
     let documents = [

@@ -9,14 +9,13 @@ use devices::printer::escpos::to_text;
 use devices::printer::{Charset, PrintLine, PrinterError, TestOutcome, rows};
 use domain::ids::TillAddress;
 use domain::reason::{Reason, ReasonKind};
-use domain::receipt::account::MovementKind;
 use domain::rights::{RightRequest, TillRight};
 use domain::sale_error::SaleError;
 use domain::tender::TenderKind;
 use messages::v1::document::{AuditKind, AuditNoted, CashMoved};
-use messages::v1::receipt::{Receipt, ReceiptLine};
+use messages::v1::receipt::Receipt;
 use messages::v1::settings::ReceiptText;
-use messages::v1::till::{OpenCheck, Printout, PromptAnswer, Slip, TerminalNotice, TillError, TillReply};
+use messages::v1::till::{OpenCheck, Printout, Slip, TerminalNotice, TillError, TillReply};
 
 use super::light::FiscalLight;
 use super::printing::{PrintQueue, PrintSubject, PrinterJob};
@@ -42,16 +41,6 @@ pub(crate) enum CodePrintError {
     NoPrinter,
     #[error(transparent)]
     Printer(#[from] PrinterError),
-}
-
-/// Whoever reads a voucher can spend it, so a copy repeats it only until the receipt after its return.
-fn voucher(till_state: &TillState, receipt: &Receipt) -> Option<Slip> {
-    let is_voucher = |line: &&ReceiptLine| line.load && line.facts.tags.iter().any(|tag| tag == PromptAnswer::VOUCHER);
-    let is_newest = till_state.status().next_sequence <= receipt.sequence + 2;
-    let line = receipt.lines.iter().find(is_voucher).filter(|_| is_newest)?;
-    let number = &receipt.accounts.iter().find(|moved| moved.kind == MovementKind::Load)?.number;
-    let rows = vec![(line.name.clone(), line.amount.to_string()), (number.clone(), String::new())];
-    Some(Slip { rows, code: number.clone() })
 }
 
 pub(crate) async fn list_receipts(till_state: &TillState) -> Result<TillReply, TillError> {
@@ -202,13 +191,7 @@ impl Devices {
             let rows = vec![(name.clone(), String::new()), (code.clone(), String::new())];
             document.extend(self.slip_document(till_state, &Slip { rows, code: code.clone() }));
         }
-        document.extend(voucher(till_state, receipt).iter().flat_map(|slip| self.slip_document(till_state, slip)));
         document
-    }
-
-    pub(crate) fn require_printer(&self, till_state: &TillState) -> Result<(), TillError> {
-        let has_printer = self.printer.is_some() || till_state.has_fiscal_printer();
-        if has_printer { Ok(()) } else { Err(refused(SaleError::Printer(no_printer()))) }
     }
 
     async fn print_coupons(&mut self, till_state: &TillState, receipt: &Receipt) -> Result<(), TillError> {

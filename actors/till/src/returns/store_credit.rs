@@ -6,11 +6,11 @@ use domain::money::Money;
 use domain::receipt::{NewLine, OpenReceipt, ReceiptInput};
 use domain::tender::TenderKind;
 use messages::v1::settings::Loyalty;
-use messages::v1::till::{PromptAnswer, ReturnLine, TillError, TillReply};
+use messages::v1::till::{PromptAnswer, ReturnLine, Slip, TillError, TillReply};
 use receipt_text::MoneyLine;
 
 use super::ReturnPurpose;
-use super::exchange::count_unrounded;
+use super::exchange::{cancel_exchange, count_unrounded};
 use super::finding::sale;
 use super::refunds::{refundable, require_not_on_credit};
 use crate::ReceiptHook;
@@ -40,24 +40,36 @@ impl Till {
                 returned.receipt.due(),
             )?;
             let credit = money_line(&self.till_state, MoneyLine::StoreCredit, returned.receipt.due());
-            let mut credit = self.credit_line(credit)?;
+            let mut answers = self.dialogue.answers.clone();
+            let is_voucher = answers.gift.as_deref() == Some(PromptAnswer::VOUCHER);
+            if is_voucher {
+                answers.gift = Some(gift_number(&self.till_state.section::<Loyalty>().gift.prefix, rand::random()));
+            }
+            let mut credit = account_load_line(&self.till_state, &answers, credit)?;
             check_load(&self.till_state, &mut credit).await?;
 
             self.exchange(of, lines).await?;
+            if let Some(number) = answers.gift.filter(|_| is_voucher) {
+                Box::pin(self.print_voucher(&credit, number)).await?;
+            }
             self.till_state.record(&ReceiptInput::Add(vec![credit])).await?;
         }
         self.participants.change(&mut self.till_state, ReceiptHook::Paying).await?;
         self.pay(TenderKind::Cash, Money::ZERO, None).await
     }
 
-    /// Loads the card that the cashier has named, or a voucher, which is a gift card on paper.
-    fn credit_line(&self, mut line: NewLine) -> Result<NewLine, TillError> {
-        let mut answers = self.dialogue.answers.clone();
-        if answers.gift.as_deref() == Some(PromptAnswer::VOUCHER) {
-            self.devices.require_printer(&self.till_state)?;
-            answers.gift = Some(gift_number(&self.till_state.section::<Loyalty>().gift.prefix, rand::random()));
-            line.traits.facts.tags.push(PromptAnswer::VOUCHER.to_owned());
+    /// A voucher is a gift card on paper, and no other paper has its number. So it is printed before it is loaded, and
+    /// the goods do not come back if that fails.
+    async fn print_voucher(&mut self, credit: &NewLine, number: String) -> Result<(), TillError> {
+        let till_state = &self.till_state;
+        let store = till_state.catalogue.directory().store_name(till_state.settings.store.as_str()).to_owned();
+        let amount = credit.amount.unwrap_or_default().to_string();
+        let rows = vec![(store, String::new()), (credit.name.clone(), amount), (number.clone(), String::new())];
+        let printed = self.devices.print_slip(till_state, Slip { rows, code: number }).await;
+        if printed.is_err() {
+            cancel_exchange(&mut self.till_state).await?;
+            self.drop_unused_sale().await?;
         }
-        account_load_line(&self.till_state, &answers, line)
+        printed.map(drop)
     }
 }

@@ -220,8 +220,14 @@ fn added_taxes_stand_between_the_subtotal_and_the_total() {
 
         let other = counter.sale(&[("1", "PAN")], "115.00").await;
         slip(&shop).await;
-        counter.asked(TillCommand::StoreCredit { of: other.uid, lines: Vec::new() }).await;
-        let credit = counter.give(TillCommand::Answer(PromptAnswer::Gift(PromptAnswer::VOUCHER.to_owned()))).await;
+        let store_credit = TillCommand::StoreCredit { of: other.uid, lines: Vec::new() };
+        let as_voucher = TillCommand::Answer(PromptAnswer::Gift(PromptAnswer::VOUCHER.to_owned()));
+        shop.printer.set_fault(InjectedFault::PaperOut);
+        counter.asked(store_credit.clone()).await;
+        assert_eq!(counter.refused(as_voucher.clone()).await, "printer");
+        shop.printer.set_fault(InjectedFault::None);
+        counter.asked(store_credit).await;
+        let credit = counter.give(as_voucher).await;
         let number = credit.receipt.expect("the credit is sold").accounts[0].number.clone();
         let has_voucher = |paper: &Vec<String>| {
             paper.iter().any(|line| line.trim() == number) && paper.iter().filter(|line| *line == CUT).count() == 3

@@ -24,7 +24,7 @@ use super::{
     CashPage, CashState, HISTORY, PATH, address, exceptions, inbox, over_or_short, read_staff, require_store, till_name,
 };
 use crate::books;
-use crate::cash::drawers::{self, Drawer, is_overdue};
+use crate::cash::drawers::{self, Drawer};
 use crate::cash::entries::{self, CashEntry, CashEntryKind};
 use crate::cash::safe::{COUNT_HOLDS_MS, SafeBook};
 use crate::pages::books::cards::{AmountRow, AmountsCard};
@@ -287,7 +287,7 @@ impl CashView<'_> {
 
         let amounts =
             [Some(drawer.float), moved(drawer.cash_in()), moved(drawer.cash_out()), Some(drawer.expected()), counted];
-        let is_over = closing.is_some() || is_overdue(drawer.opened_ms, page.clock.now_ms());
+        let is_over = closing.is_some() || drawer.is_overdue(page.clock.now_ms());
         let may_explain = is_over && page.may(KeepCash);
         DrawerRow {
             name: self.drawer_name(drawer),
