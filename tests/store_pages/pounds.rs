@@ -40,9 +40,12 @@ fn ham_by_the_pound_has_one_price_on_the_scale_the_shelf_and_the_receipt() {
         );
         let preview = store.page("/scales/deli/articles/2/label.svg", &session).await;
         assert!(preview.contains("Price/lb") && preview.contains(">4.40<"), "{preview}");
-        let next = store.ask(Method::GET, "/labels/next", &session).send().await.unwrap();
-        let (_, query) = next.headers()[LOCATION].to_str().unwrap().split_once('?').unwrap();
-        let sheet = store.page(&format!("/labels/sheet.svg?{query}"), &session).await;
+        let next_sheet = async || {
+            let next = store.ask(Method::GET, "/labels/next", &session).send().await.unwrap();
+            let (_, query) = next.headers()[LOCATION].to_str().unwrap().split_once('?').unwrap();
+            store.page(&format!("/labels/sheet.svg?{query}"), &session).await
+        };
+        let sheet = next_sheet().await;
         for text in ["$8.80", "per lb", "03/04/2027"] {
             assert!(sheet.contains(text), "{text}: {sheet}");
         }
@@ -51,7 +54,11 @@ fn ham_by_the_pound_has_one_price_on_the_scale_the_shelf_and_the_receipt() {
             Item { unit: Unit::Piece, plu: None, contents: Some("12 oz".to_owned()), ..item(3, "Coffee", 900) };
         store.chain.put_items(vec![coffee]).await.unwrap();
         store.chain.settle(PATIENCE).await.unwrap();
-        let sheet = store.page("/labels/sheet.svg?version=1&code=W%203", &session).await;
+        sandbox::until("its label is due", async || {
+            store.page("/labels", &session).await.contains("W 3").then_some(())
+        })
+        .await;
+        let sheet = next_sheet().await;
         assert!(sheet.contains("$12.00 per lb"), "{sheet}");
 
         let label = store.device.weigh(2, Quantity::from_thousandths(1_250)).expect("a label");

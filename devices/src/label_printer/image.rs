@@ -53,8 +53,8 @@ impl LabelImage {
         dots
     }
 
-    /// Draws the same dots for a screen.
-    pub fn svg(&self) -> String {
+    /// Returns the black dots as the data of an SVG path, whose unit is a dot.
+    pub fn svg_path(&self) -> String {
         let mut path = String::new();
         for bitmap in &self.bitmaps {
             for (index, row) in bitmap.dots.chunks(bitmap.width).enumerate() {
@@ -65,6 +65,12 @@ impl LabelImage {
             let strip = Strip { left: *left, top: *top, step: *module_width, height: *height };
             path += &black_runs(barcode.modules(), strip);
         }
+        path
+    }
+
+    /// Draws the same dots for a screen.
+    pub fn svg(&self) -> String {
+        let path = self.svg_path();
         let LabelImage { width, height, .. } = self;
         format!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" \

@@ -14,7 +14,7 @@ use domain::quantity::Quantity;
 use domain::rounding::line_amount;
 
 use super::item::PREFIX_MAX;
-pub use super::text::wrap;
+use super::text::wrap;
 use super::{BarcodeValue, ItemUnit, ScaleItem};
 
 const WIDTH_MM: f64 = 58.0;
@@ -240,7 +240,7 @@ impl LabelCanvas {
 
 /// An SVG element, in millimetres from the origin, with a nominal-size EAN-13 barcode, its quiet zones and its digits.
 /// `None` if `digits` is not an EAN-13.
-pub fn bars(digits: &str) -> Option<String> {
+fn bars(digits: &str) -> Option<String> {
     let modules = EAN13::new(digits).ok().filter(|_| digits.len() == DIGITS)?.encode();
     let path = bars_path(&modules);
     let mut out = format!(

@@ -17,7 +17,7 @@ use crate::rounding::RoundingDirection;
 use crate::tax::{TaxClass, TaxClassId};
 use crate::zone::Zone;
 
-pub use papers::{GiftCardLaw, PaperRules};
+pub use papers::{GiftCardLaw, LeastTypeSizes, PaperRules};
 
 /// In the order in which set-up offers them.
 const FILES: [&str; 9] = [

@@ -22,6 +22,7 @@ print-new-list = Start a new list
 print-empty = The list is empty. Scan an item or type a part of its name, or open a posted delivery and choose “Print labels”.
 print-no-printer = No label printer is set up yet. Until then, labels are made for { $size } at 203 dpi.
 print-no-address = This printer has no address. Download the labels as a file.
+print-type-too-small = This label is too small for the law here, which asks for a price in { $price }-point type and other text in { $text }. Choose a larger label.
 print-no-barcode = No barcode: its barcodes and code are too long for this label, or have letters that a barcode cannot hold.
 print-unknown-item = This store does not have this item yet, or no longer.
 print-unknown-items = Some items are not in this store’s catalogue. Enter 0 for them, or try again once they have arrived.

@@ -4,7 +4,7 @@ mod sheet_svg;
 
 use actix_web::HttpResponse;
 use actix_web::http::header;
-use actix_web::web::Query;
+use actix_web::web::{Query, block};
 use askama::Template;
 use domain::ids::ItemCode;
 use link::datasets::encoded;
@@ -173,7 +173,9 @@ pub async fn sheet_picture(page: LabelsPage, query: Query<Lenient<LabelSheetFiel
         return Err(HttpError::against_rules(l10n.tr("sheet-changed")));
     }
 
-    let picture = sheet_svg::render(&writer(&page), &items);
+    let writer = writer(&page);
+    let contents = Vec::from_iter(items.iter().map(|item| writer.content(item)));
+    let picture = block(move || sheet_svg::render(&contents)).await.map_err(HttpError::internal)?;
     Ok(HttpResponse::Ok().insert_header((header::CONTENT_TYPE, "image/svg+xml")).body(picture))
 }
 

@@ -2,13 +2,13 @@
 
 use chrono::NaiveDate;
 use devices::label_printer::barcode::LinearBarcode;
+use domain::country::LeastTypeSizes;
 use domain::item::{PackContents, UnitPrice};
 use domain::money::Price;
 use domain::quantity::{Measure, Quantity, Unit};
 use domain::rounding::line_amount;
 use messages::v1::business::StoreProfile;
 use messages::v1::catalogue::Item;
-use web::components::dotted;
 use web::texts::{Language, Localizer};
 
 use crate::pages::TEXTS;
@@ -37,15 +37,19 @@ impl ItemLabelKind {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LabelContent {
+    /// It ends with what the pack holds, unless it says that already.
     pub name: String,
     pub code: String,
     /// It is empty if the cashier enters the price.
     pub price: String,
     /// It says what the price is for.
     pub unit: String,
+    /// It is empty unless a deposit comes on top of the price.
+    pub deposit: String,
     pub printed_on: String,
     /// The first that fits the label is printed.
     pub barcodes: Vec<LinearBarcode>,
+    pub least_type: LeastTypeSizes,
 }
 
 /// Words labels for one store.
@@ -64,12 +68,14 @@ impl LabelWriter {
     pub fn content(&self, item: &Item) -> LabelContent {
         let has_price = item.open_price.is_none();
         LabelContent {
-            name: item.name.clone(),
+            name: name_with_contents(item),
             code: item.code.0.clone(),
             price: if has_price { self.price(item.price) } else { String::new() },
-            unit: if has_price { self.details(item) } else { String::new() },
+            unit: if has_price { self.unit_line(item) } else { String::new() },
+            deposit: item.deposit.as_ref().map(|_| self.l10n.tr("label-plus-deposit")).unwrap_or_default(),
             printed_on: self.l10n.day(self.today),
             barcodes: barcodes(item),
+            least_type: self.store.country.map(|country| country.papers.least_label_type).unwrap_or_default(),
         }
     }
 
@@ -80,8 +86,10 @@ impl LabelWriter {
             code: String::new(),
             price: String::new(),
             unit: String::new(),
+            deposit: String::new(),
             printed_on: self.l10n.day(self.today),
             barcodes: Vec::from_iter(LinearBarcode::retail(SAMPLE_BARCODE)),
+            least_type: LeastTypeSizes::default(),
         }
     }
 
@@ -112,13 +120,6 @@ impl LabelWriter {
         Some(format!("{} {}", self.price(price.into()), self.l10n.tr_with("label-per-unit", [("unit", unit.into())])))
     }
 
-    fn details(&self, item: &Item) -> String {
-        // The unit to compare by may follow a slash.
-        let contents = item.contents.as_deref().filter(|_| item.unit.is_piece()).and_then(|it| it.split('/').next());
-        let deposit = item.deposit.as_ref().map(|_| self.l10n.tr("label-plus-deposit"));
-        dotted(&[contents.unwrap_or_default().trim(), &self.unit_line(item), &deposit.unwrap_or_default()])
-    }
-
     /// Packed goods, and those that are sold by the gram or the ounce, show a price to compare by.
     fn unit_line(&self, item: &Item) -> String {
         if let Some(unit_price) = self.unit_price(item) {
@@ -133,6 +134,19 @@ impl LabelWriter {
             None => self.per(item.unit),
         }
     }
+}
+
+fn name_with_contents(item: &Item) -> String {
+    let Some(contents) = item.contents.as_deref().filter(|_| item.unit.is_piece()) else { return item.name.clone() };
+    let holds = PackContents::as_written(contents);
+    let squeezed = |text: &str| text.to_lowercase().replace(' ', "");
+    let name = squeezed(&item.name);
+    let begins_a_number = |at: usize| !name[..at].ends_with(|sign: char| sign.is_ascii_digit() || sign == '.');
+    if name.match_indices(&squeezed(holds)).any(|(at, _)| begins_a_number(at)) {
+        return item.name.clone();
+    }
+    // As one word it is neither broken nor cut off.
+    format!("{} {}", item.name, holds.replace(' ', "\u{a0}"))
 }
 
 /// An EAN or a UPC comes first, then the other barcodes, and then the item's code, which tills find too.

@@ -18,6 +18,9 @@ pub const HEIGHTS_MM: RangeInclusive<u32> = 20..=100;
 const MARGIN_MM: f32 = 1.5;
 /// A name is cut rather than printed smaller than this.
 const NAME_SIZE_MIN_MM: f32 = 2.0;
+/// The code and the date are only for the staff.
+const STAFF_SIZE_MM: f32 = 2.2;
+const POINT_MM: f32 = 25.4 / 72.0;
 /// The distance between lines, at size 1.
 const LINE_HEIGHT: f32 = 1.17;
 /// Scanners need this much white on each side of the bars.
@@ -29,10 +32,12 @@ const GUARD_MODULES: usize = 5;
 const STICKER_NAME: Range<f32> = 0.0..0.33;
 const STICKER_BARS: Range<f32> = 0.36..0.87;
 const STICKER_DIGITS: Range<f32> = 0.87..1.0;
-const SHELF_NAME: Range<f32> = 0.0..0.29;
-const SHELF_PRICE: Range<f32> = 0.28..0.60;
-const SHELF_DETAILS: Range<f32> = 0.59..0.70;
-const SHELF_BARS: Range<f32> = 0.73..1.0;
+const SHELF_NAME: Range<f32> = 0.0..0.27;
+const SHELF_PRICE: Range<f32> = 0.26..0.63;
+const SHELF_DETAILS: Range<f32> = 0.62..0.755;
+const SHELF_BARS: Range<f32> = 0.77..1.0;
+/// The note of a deposit has this share of the width, before the price.
+const DEPOSIT_WIDTH: f32 = 0.26;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(inline)]
@@ -75,6 +80,27 @@ impl LabelMedia {
 
     fn dots(self, millimetres: f32) -> f32 {
         (millimetres * f32::from(self.resolution.dots_per_inch()) / 25.4).round()
+    }
+
+    fn dots_of_points(self, points: u8) -> f32 {
+        self.dots(f32::from(points) * POINT_MM)
+    }
+
+    /// Returns the area between the margins.
+    fn body(self) -> Area {
+        let margin = self.dots(MARGIN_MM);
+        let width = self.dots(self.width_mm as f32) - 2.0 * margin;
+        let height = self.dots(self.height_mm as f32) - 2.0 * margin;
+        Area { left: margin, top: margin, width, height, align: Align::Left }
+    }
+
+    /// Tells whether the type of a shelf label is as large as the store's law asks.
+    pub fn has_lawful_type(self, content: &LabelContent) -> bool {
+        let ShelfAreas { name, price, details, .. } = ShelfAreas::of(content, self.body());
+        let text_min = self.dots_of_points(content.least_type.text);
+        price.size_for(&content.price, FontWeight::Bold) >= self.dots_of_points(content.least_type.price)
+            && details.size_for(&content.unit, FontWeight::Regular) >= text_min
+            && name.line_size() >= text_min
     }
 
     /// Returns the first of the barcodes that fits the label, with the widest bars that do.
@@ -120,6 +146,31 @@ impl Area {
     fn line_size(self) -> f32 {
         self.height / LINE_HEIGHT
     }
+
+    /// The largest size at which the text fits as one line.
+    fn size_for(self, text: &str, weight: FontWeight) -> f32 {
+        self.line_size().min(self.width / weight.typeface().width(text, 1.0))
+    }
+}
+
+struct ShelfAreas {
+    name: Area,
+    deposit: Area,
+    price: Area,
+    details: Area,
+}
+
+impl ShelfAreas {
+    fn of(content: &LabelContent, body: Area) -> ShelfAreas {
+        let band = body.band(SHELF_PRICE, Align::Right);
+        let deposit_width = if content.deposit.is_empty() { 0.0 } else { band.width * DEPOSIT_WIDTH };
+        ShelfAreas {
+            name: body.band(SHELF_NAME, Align::Left),
+            deposit: Area { width: deposit_width, ..band }.band(0.2..0.85, Align::Left),
+            price: Area { left: band.left + deposit_width, width: band.width - deposit_width, ..band },
+            details: body.band(SHELF_DETAILS, Align::Right),
+        }
+    }
 }
 
 struct Canvas {
@@ -143,16 +194,17 @@ impl Canvas {
 
     /// Draws a text that must never be cut, as large as the area allows. Returns its width.
     fn put_whole(&mut self, text: &str, weight: FontWeight, area: Area) -> f32 {
-        let size = area.line_size().min(area.width / weight.typeface().width(text, 1.0));
+        let size = area.size_for(text, weight);
         let top = area.top + (area.height - size * LINE_HEIGHT) / 2.0;
         self.put_line(text, weight, size, Area { top, ..area });
         weight.typeface().width(text, size)
     }
 
     /// A name begins with the size of two lines, and gets smaller until all of it fits.
-    fn put_name(&mut self, name: &str, area: Area) {
+    fn put_name(&mut self, name: &str, least_points: u8, area: Area) {
         let font = FontWeight::Bold.typeface();
-        let size_min = self.media.dots(NAME_SIZE_MIN_MM);
+        let lawful_min = self.media.dots_of_points(least_points).min(area.line_size().floor());
+        let size_min = self.media.dots(NAME_SIZE_MIN_MM).max(lawful_min);
         let lines_at = |size: f32| ((area.line_size() / size) as usize).max(1);
         let breaks_no_word = |size: f32| typeface::words(name).all(|word| font.width(word, size) <= area.width);
         let fits = |size: &f32| breaks_no_word(*size) && font.wrap(name, *size, area.width).len() <= lines_at(*size);
@@ -183,7 +235,7 @@ impl Canvas {
 
     /// Without a barcode it has the item's code, which the cashier can type.
     fn draw_sticker(&mut self, content: &LabelContent, body: Area) {
-        self.put_name(&content.name, body.band(STICKER_NAME, Align::Centre));
+        self.put_name(&content.name, 0, body.band(STICKER_NAME, Align::Centre));
         let bars = body.band(STICKER_BARS, Align::Centre);
         match self.media.fitting_barcode(content) {
             Some(fitted) => {
@@ -196,20 +248,37 @@ impl Canvas {
         }
     }
 
+    /// The first word of the note stands above the others.
+    fn put_deposit(&mut self, note: &str, area: Area) {
+        let (first, rest) = note.split_once(' ').unwrap_or((note, ""));
+        let lines = [(first, area.band(0.0..0.5, Align::Left)), (rest, area.band(0.5..1.0, Align::Left))];
+        let size = lines.iter().map(|(text, line)| line.size_for(text, FontWeight::Regular)).fold(f32::MAX, f32::min);
+        for (text, line) in lines.into_iter().filter(|(text, _)| !text.is_empty()) {
+            self.put_line(text, FontWeight::Regular, size, line);
+        }
+    }
+
     fn draw_shelf_label(&mut self, content: &LabelContent, body: Area) {
-        self.put_name(&content.name, body.band(SHELF_NAME, Align::Left));
-        self.put_whole(&content.price, FontWeight::Bold, body.band(SHELF_PRICE, Align::Right));
-        let details = body.band(SHELF_DETAILS, Align::Right);
+        let ShelfAreas { name, deposit, price, details } = ShelfAreas::of(content, body);
+        self.put_name(&content.name, content.least_type.text, name);
+        self.put_deposit(&content.deposit, deposit);
+        self.put_whole(&content.price, FontWeight::Bold, price);
         let unit_width = self.put_whole(&content.unit, FontWeight::Regular, details);
 
-        // The code and the date are for the staff, and get what room the unit leaves.
-        let size = details.line_size().min(self.media.dots(NAME_SIZE_MIN_MM + 0.5));
-        let width = details.width - unit_width - size;
-        let font = FontWeight::Regular.typeface();
-        let texts = [format!("{} · {}", content.code, content.printed_on), content.code.clone()];
-        if let Some(text) = texts.iter().find(|text| font.width(text, size) <= width) {
-            let top = details.top + details.line_size() - size;
-            self.put_line(text, FontWeight::Regular, size, Area { top, width, align: Align::Left, ..details });
+        // The code and the date get what room the unit leaves, in one line or in two smaller ones.
+        let size = details.line_size().min(self.media.dots(STAFF_SIZE_MM));
+        let room = Area { width: details.width - unit_width - size, align: Align::Left, ..details };
+        let both = format!("{} · {}", content.code, content.printed_on);
+        let fits = |text: &str, size: f32| FontWeight::Regular.typeface().width(text, size) <= room.width;
+        let half_size = details.line_size() / 2.0;
+        let baseline = Area { top: details.top + details.line_size() - size, ..room };
+        if fits(&both, size) {
+            self.put_line(&both, FontWeight::Regular, size, baseline);
+        } else if fits(&content.code, half_size) && fits(&content.printed_on, half_size) {
+            self.put_line(&content.code, FontWeight::Regular, half_size, room);
+            self.put_line(&content.printed_on, FontWeight::Regular, half_size, room.band(0.5..1.0, Align::Left));
+        } else if fits(&content.code, size) {
+            self.put_line(&content.code, FontWeight::Regular, size, baseline);
         }
         if let Some(fitted) = self.media.fitting_barcode(content) {
             self.put_bars(&fitted, body.band(SHELF_BARS, Align::Centre));
@@ -229,14 +298,7 @@ fn keep_last_word(name: &str, size: f32, width: f32) -> String {
 pub fn draw(kind: ItemLabelKind, content: &LabelContent, media: LabelMedia) -> LabelImage {
     let width = media.dots(media.width_mm as f32);
     let height = media.dots(media.height_mm as f32);
-    let margin = media.dots(MARGIN_MM);
-    let body = Area {
-        left: margin,
-        top: margin,
-        width: width - 2.0 * margin,
-        height: height - 2.0 * margin,
-        align: Align::Left,
-    };
+    let body = media.body();
     let image = LabelImage { width: width as usize, height: height as usize, bitmaps: Vec::new(), barcode: None };
     let mut canvas = Canvas { media, image };
     match kind {

@@ -25,6 +25,16 @@ pub struct PaperRules {
     pub has_net_invoice_lines: bool,
     /// A shelf label gives the price of one of these. Without one that fits, it takes a kilogram, a litre or a metre.
     pub unit_price_per: Vec<NetContent>,
+    pub least_label_type: LeastTypeSizes,
+}
+
+/// The law may ask a shelf label for type of at least so many points. Zero asks for nothing.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct LeastTypeSizes {
+    pub price: u8,
+    /// It is for the name and the unit price.
+    pub text: u8,
 }
 
 /// Where the law gives a card a least life, what is left on it may not lapse either.

@@ -137,6 +137,11 @@ impl FromStr for PackContents {
 }
 
 impl PackContents {
+    /// Returns what the pack holds as the owner wrote it, without the unit to compare by.
+    pub fn as_written(text: &str) -> &str {
+        text.split_once('/').map_or(text, |(holds, _)| holds).trim()
+    }
+
     /// `usual` has the amounts by which the store's country compares prices.
     pub fn unit_price(&self, price: Price, usual: &[NetContent]) -> Option<UnitPrice> {
         let of_country = usual.iter().find(|per| per.is_like(&self.holds)).copied();

@@ -66,10 +66,14 @@ fn row(l10n: &Localizer, form: &PrintForm, writer: &LabelWriter, line: &LabelLis
 
     let content = writer.content(item);
     let barcode = form.media().fitting_barcode(&content).map(|fitted| fitted.barcode.data().to_owned());
+    let least = content.least_type;
+    let is_too_small = form.kind == ItemLabelKind::Shelf && !form.media().has_lawful_type(&content);
+    let sizes = [("price", usize::from(least.price).into()), ("text", usize::from(least.text).into())];
+    let too_small = is_too_small.then(|| l10n.tr_with("print-type-too-small", sizes));
     let query = [("kind", form.kind.word()), ("printer", form.printer_id.as_str()), ("item", code)];
     ListRow {
         name: item.name.clone(),
-        warning: barcode.is_none().then(|| l10n.tr("print-no-barcode")),
+        warning: too_small.or_else(|| barcode.is_none().then(|| l10n.tr("print-no-barcode"))),
         details: dotted(&[code, &barcode.filter(|barcode| barcode != code).unwrap_or_default(), &content.price]),
         preview: Some(with_query(PREVIEW, query)),
         ..unknown

@@ -2,6 +2,7 @@
 
 use chrono::NaiveDate;
 use devices::label_printer::image::LabelImage;
+use domain::country::Country;
 use domain::ids::{ItemCode, StoreId};
 use domain::money::Money;
 use domain::vat::VatRate;
@@ -33,9 +34,28 @@ fn a_shelf_label_says_what_its_price_is_for() {
         deposit: Some(ItemCode("D".to_owned())),
         ..item("C", "Cola", 250)
     };
-    assert_eq!(content(&bottled).unit, "2 l · 1.25 per l · plus deposit");
+    let LabelContent { name, unit, deposit, .. } = content(&bottled);
+    assert_eq!([name, unit, deposit], ["Cola 2\u{a0}l", "1.25 per l", "plus deposit"]);
+    assert_eq!(content(&Item { name: "Cola 2L".to_owned(), ..bottled.clone() }).name, "Cola 2L");
+    assert_eq!(content(&Item { name: "Cola 12L".to_owned(), ..bottled }).name, "Cola 12L 2\u{a0}l");
     let open_price = Some([Money::from_minor(100), Money::from_minor(900)]);
     assert_eq!(content(&Item { open_price, ..item("ROSE", "Roses", 100) }).price, "");
+}
+
+#[test]
+fn quebec_gets_its_least_sizes_of_type_or_a_warning() {
+    let unnamed = Directory::default().profile(&StoreId::new("S1").unwrap());
+    let store = StoreProfile { country: Country::with_code("CA-QC"), ..unnamed };
+    let writer = LabelWriter::new(store, NaiveDate::from_ymd_opt(2026, 6, 1).unwrap());
+    let deposit = Some(ItemCode("D".to_owned()));
+    let beer = Item { contents: Some("12 x 355 ml".to_owned()), deposit, ..item("B", "Bière blonde", 2_499) };
+    let is_lawful = |content: &LabelContent, width_mm, height_mm| {
+        LabelMedia { width_mm, height_mm, ..LabelMedia::USUAL }.has_lawful_type(content)
+    };
+    assert!(is_lawful(&writer.content(&beer), 58, 35));
+    assert!(!is_lawful(&writer.content(&beer), 58, 30));
+    assert!(!is_lawful(&writer.content(&beer), 35, 40));
+    assert!(is_lawful(&content(&beer), 30, 20), "no other law names a size");
 }
 
 #[test]
@@ -77,7 +97,9 @@ fn assert_clean(image: &LabelImage, what: &str) {
 fn the_longest_texts_keep_their_places_on_the_smallest_and_largest_labels() {
     let barcodes = vec!["4600000000015".to_owned()];
     let longest = item(&"W".repeat(64), &"Щедрий ґудзик ".repeat(18), 100_000_000_000);
-    let items = [Item { unit: Unit::Gram, ..longest }, item("1", "Їжу", 5), item("1", &"Щ".repeat(256), 0)];
+    let deposit = Some(ItemCode("D".to_owned()));
+    let bottled = Item { contents: Some("6 x 330 ml".to_owned()), deposit, ..item("1", "Їжу", 5) };
+    let items = [Item { unit: Unit::Gram, ..longest }, bottled, item("1", &"Щ".repeat(256), 0)];
     let contents = items.map(|item| content(&Item { barcodes: barcodes.clone(), ..item }));
     let widths = [*WIDTHS_MM.start(), *WIDTHS_MM.end()];
     let sizes = widths.into_iter().flat_map(|width| [(width, *HEIGHTS_MM.start()), (width, *HEIGHTS_MM.end())]);
