@@ -1,6 +1,13 @@
 //! Cash is followed from the drawers to the safe and the bank, and the owner hears of what is missing.
 
+use chrono::DateTime;
+use domain::ids::{OperatorNumber, StoreId, TillId};
+use domain::money::Money;
+use domain::tender::TenderKind;
+use messages::v1::document::{Document, ShiftOpened};
+use messages::v1::receipt::ReceiptTender;
 use reqwest::Method;
+use sandbox::books::{Books, Moment};
 use sandbox::in_system;
 use sandbox::shop::Shop;
 use sandbox::visitor::Visitor;
@@ -144,6 +151,59 @@ fn the_office_counts_the_drawer_of_a_lost_till() {
         enter(&owner, "explanation", &counted).await.unwrap();
         assert_eq!(safe(&owner).await["balance"], "4300.00");
         assert!(owner.page(PAGE).await.contains("No till is open"));
+        shop.close().await;
+    });
+}
+
+fn noon() -> Moment {
+    DateTime::parse_from_rfc3339("2026-06-01T12:00:00+03:00").unwrap()
+}
+
+/// It takes documents that no running till has, as a salvage does.
+async fn office_books(shop: &mut Shop) -> Books {
+    Books::on(shop.chain().hq().unwrap().database().clone(), noon(), []).await
+}
+
+#[test]
+fn the_office_counts_a_drawer_whose_till_has_opened_a_later_shift() {
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        shop.run(MORNING).await;
+        let store = StoreId::new("S1").unwrap();
+        let opened = ShiftOpened {
+            store: store.clone(),
+            till: TillId(1),
+            shift: 2,
+            business_day: noon().date_naive(),
+            at: noon(),
+            operator: OperatorNumber("1".to_owned()),
+            float: Money::ZERO,
+        };
+        let document = (uuid::Uuid::now_v7(), store, TillId(1), Document::ShiftOpened(opened));
+        office_books(&mut shop).await.apply(&[document]).await;
+        let owner = shop.visitor("admin").await;
+        enter(&owner, "explanation", &[("about", "1/1"), ("amount", "3200"), ("note", "Its disk died")]).await.unwrap();
+        assert!(owner.page(PAGE).await.contains("100.00 short"));
+        let refused = enter(&owner, "explanation", &[("about", "1/2"), ("amount", "0")]).await.unwrap_err();
+        assert!(refused.contains("still selling"), "{refused}");
+        shop.close().await;
+    });
+}
+
+#[test]
+fn a_salvaged_card_payment_explains_the_terminals_slip() {
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        shop.run(MORNING).await;
+        shop.run("{\"do\":\"close_shift\",\"counted\":\"3300.00\",\"cards\":\"12.50\"}\n{\"do\":\"settle\"}").await;
+        let owner = shop.visitor("admin").await;
+        assert!(owner.page(PAGE).await.contains("12.50 over"));
+
+        let mut salvaged = harness::receipt::bread_sale("S1", 900, noon(), "10.00");
+        salvaged.tenders = vec![ReceiptTender::new(TenderKind::Card, salvaged.total)];
+        office_books(&mut shop).await.take(&[salvaged]).await;
+        let page = owner.page(PAGE).await;
+        assert!(page.contains("2.50 over") && !page.contains("12.50 over"), "{page}");
         shop.close().await;
     });
 }

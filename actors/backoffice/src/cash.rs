@@ -7,6 +7,7 @@ pub(crate) mod drawers;
 pub(crate) mod entries;
 pub(crate) mod postings;
 pub(crate) mod safe;
+pub(crate) mod unreported;
 
 use db::Executor;
 use domain::country::Country;

@@ -201,19 +201,23 @@ pub(crate) fn closed_by(row: &shift::Model) -> Option<ShiftClosed> {
     from_body(row.closing.as_deref()?).ok()
 }
 
-fn closing_of(row: &shift::Model, explanation: Option<CashEntry>, float_left: Money) -> Option<DrawerClosing> {
+fn closing_of(
+    row: &shift::Model,
+    closed: Option<&ShiftClosed>,
+    explanation: Option<CashEntry>,
+    float_left: Money,
+) -> Option<DrawerClosing> {
     let at_ms = row.closed_ms?;
     let explanation = explanation.filter(|entry| entry.at_ms >= at_ms - CLOCKS_DIFFER_MS);
-    let closed = closed_by(row);
-    let handover = DrawerHandover { float_left, ..closed.as_ref().map(|it| it.handover.clone()).unwrap_or_default() };
+    let handover = DrawerHandover { float_left, ..closed.map(|it| it.handover.clone()).unwrap_or_default() };
     // The next shift counts what stayed in the drawer, so the office counts only what went to the safe.
     let recounted = explanation.as_ref().and_then(|entry| entry.amount).map(|in_bag| in_bag + float_left);
     Some(DrawerClosing {
         at_ms,
         expected: Money::from_minor(row.counted? - row.over_short?),
         counted: recounted.or(row.counted.map(Money::from_minor))?,
-        is_counted: recounted.is_some() || closed.as_ref().is_none_or(|closed| !closed.not_counted),
-        card_difference: closed.as_ref().and_then(ShiftClosed::card_difference),
+        is_counted: recounted.is_some() || closed.is_none_or(|closed| !closed.not_counted),
+        card_difference: closed.and_then(ShiftClosed::card_difference),
         handover,
         explanation,
     })
@@ -360,11 +364,13 @@ async fn assemble(
     let mut floats_found = floats_found(db, &shifts, &emptied).await?;
     let select = "SELECT till, store, shift FROM till_state WHERE store = $1";
     let latest: Vec<DrawerId> = db::sql(select, [(&first.store).into()]).fetch_rows(db).await?;
-    let drawer = |row: shift::Model| {
+    let mut drawers = Vec::with_capacity(shifts.len());
+    for row in shifts {
+        let closed = closed_by(&row);
         let key = drawer_key(row.till, row.shift);
         let taken = takings.iter().find(|taken| taken.till == row.till && taken.shift == row.shift);
         let explanation = explanations.remove(&key);
-        let drawer = Drawer {
+        let mut drawer = Drawer {
             till: row.till,
             shift: row.shift,
             opened_ms: row.opened_ms.unwrap_or_default(),
@@ -374,13 +380,18 @@ async fn assemble(
             float_found: floats_found.remove(&key).unwrap_or_default(),
             moves: moves.remove(&key).unwrap_or_default(),
             takings: Money::from_minor(taken.map_or(0, |taken| taken.cash)),
-            closing: closing_of(&row, explanation.clone(), emptied.float_left_by(&row)),
+            closing: closing_of(&row, closed.as_ref(), explanation.clone(), emptied.float_left_by(&row)),
             has_later_shift: latest.iter().any(|last| last.till == row.till && last.shift > row.shift),
             operator: row.operator,
         };
-        drawer.closed_by_office(explanation)
-    };
-    Ok(shifts.into_iter().map(drawer).collect())
+        if let Some((closing, closed)) = drawer.closing.as_mut().zip(closed)
+            && closing.card_difference.is_some_and(|difference| !difference.is_zero())
+        {
+            closing.card_difference = super::unreported::card_difference(db, &closed).await?;
+        }
+        drawers.push(drawer.closed_by_office(explanation));
+    }
+    Ok(drawers)
 }
 
 pub(crate) struct TillPaidOut {

@@ -2,17 +2,17 @@
 
 use chrono::{DateTime, FixedOffset};
 use db::{QueryExt, SelectExt};
-use domain::money::Money;
 use domain::word::word_of;
 use link::apply::ApplyOutcome;
 use messages::codec::to_body;
-use messages::v1::document::{CashMoved, ShiftClosed, ShiftOpened, ShiftTotals};
+use messages::v1::document::{CashMoved, ShiftClosed, ShiftOpened};
 use migrations::trade::{cash_movement, shift};
-use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, FromQueryResult, NotSet, QueryFilter, Set};
+use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, NotSet, QueryFilter, Set};
 use uuid::Uuid;
 
 use crate::cash::drawers::{DrawerId, closed_by};
 use crate::cash::postings::follow_moved_drawer;
+use crate::cash::unreported;
 
 fn offset(at: DateTime<FixedOffset>) -> i64 {
     i64::from(at.offset().local_minus_utc())
@@ -96,27 +96,11 @@ pub(super) async fn closed(transaction: &DatabaseTransaction, closed: ShiftClose
     Ok(ApplyOutcome::Applied)
 }
 
-#[derive(FromQueryResult)]
-struct StoredTakings {
-    receipts: i64,
-    cash: i64,
-}
-
-/// A Z report lacks the receipts and cash movements that were salvaged from another disk, but its drawer had them.
+/// Corrects a closed drawer for the documents that its Z report lacks.
 pub(super) async fn expect_unreported_cash(transaction: &DatabaseTransaction, drawer: &DrawerId) -> Result<(), DbErr> {
     let Some(stored) = drawer.shift(transaction).await? else { return Ok(()) };
     let Some(closed) = closed_by(&stored) else { return Ok(()) };
-    let select = "SELECT CAST(SUM(receipts) AS BIGINT) AS receipts, CAST(SUM(cash) AS BIGINT) AS cash \
-                  FROM sales_shift WHERE store = $1 AND till = $2 AND shift = $3 GROUP BY shift";
-    let takings = db::sql(select, drawer.values()).fetch_rows::<StoredTakings>(transaction).await?.pop();
-    let reported = (closed.totals.sales_count + closed.totals.returns_count).cast_signed();
-    let ShiftTotals { cash_expected, float, cash_in, cash_out, .. } = closed.totals;
-    let takings = takings.filter(|takings| takings.receipts > reported);
-    let reported_takings = cash_expected - float - cash_in + cash_out;
-    let of_receipts = takings.map_or(Money::ZERO, |takings| Money::from_minor(takings.cash) - reported_takings);
-    let moved = drawer.moved_cash(transaction).await?;
-    let unreported =
-        of_receipts + (moved.cash_in - cash_in).max(Money::ZERO) - (moved.cash_out - cash_out).max(Money::ZERO);
+    let unreported = unreported::cash(transaction, drawer, &closed.totals).await?;
     // Without a count, the drawer is taken to hold what is expected.
     let counted = if closed.not_counted { closed.counted + unreported } else { closed.counted };
     let over_short = if closed.not_counted { closed.over_short } else { closed.over_short - unreported };
