@@ -94,6 +94,9 @@ fn an_exempt_buyer_pays_no_tax_and_the_receipt_says_why() {
 {"do":"sell","code":"SODA","expect":{"due":"2.17"}}
 {"do":"exchange","of":"@sold","lines":[]}
 {"do":"cancel_exchange","expect":{"due":"2.17"}}
+{"do":"exempt","reason":"ST-119.1 778","approver":"2"}
+{"do":"exchange","of":"@sold","lines":[]}
+{"do":"cancel_exchange","expect":{"due":"1.99"}}
 {"do":"cancel","approver":"2"}
 {"do":"return","of":"@sold","lines":[],"tender":"cash","expect":{"receipt.total":"10.00","receipt.tax.exemption.reason":"ST-119.1 778"}}
 {"do":"card","number":"7001"}

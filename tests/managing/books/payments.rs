@@ -109,7 +109,7 @@ fn gift_cards_that_are_given_away_are_an_expense() {
         let mut shop = british_shop::open(Product::Store).await;
         shop.run(&opening("11-02", "1")).await;
         let owner = shop.visitor("admin").await;
-        for (label, value, given_away) in [("Prizes", "5.00", "true"), ("Sold to a firm", "20.00", "")] {
+        for (label, value, given_away) in [("Prizes", "5.00", "true"), ("Sold to a firm", "20.00", "false")] {
             let batch =
                 [("do", "issue"), ("label", label), ("count", "2"), ("value", value), ("given_away", given_away)];
             owner.submit("/accounts/gift", &batch).await;

@@ -27,7 +27,7 @@ use messages::v1::settings::ReceiptText;
 pub use example::example;
 pub use example::example_at;
 use fields::SlipData;
-pub use gift::gift_slip;
+pub use gift::{Voucher, gift_slip, voucher_slip};
 use layout::{SlipLayout, Style};
 pub use orders::{MoneyLine, order_slip};
 pub use reports::{ShiftReport, cash_slip, open_checks_slip, shift_report};

@@ -359,8 +359,8 @@ pub fn refuse_value(l10n: &Localizer, invalid: &ValidationError) -> HttpError {
     HttpError::about_field(&invalid.field, &explain(l10n, invalid))
 }
 
-/// Pages of earlier versions send "yes".
-fn is_checked(input: &str) -> bool {
+/// Reads what a tick box has sent. Pages of earlier versions send "yes".
+pub fn is_checked(input: &str) -> bool {
     input == CHECKED || input == "yes"
 }
 

@@ -12,7 +12,7 @@ use sheets::cell::plain_amount;
 use web::address::escaped;
 use web::body::FormBody;
 use web::forms::lenient::Lenient;
-use web::forms::{FieldKind, Form, button};
+use web::forms::{FieldKind, Form, button, is_checked};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
@@ -165,7 +165,7 @@ async fn issue_all(page: &Page<ChangeAccounts, AccountsState>, sent: &GiftCardFo
     let value = plain_amount(&sent.value, page.l10n.decimal_mark());
     let batch = GiftCardBatch::read(&sent.label, &sent.prefix, &sent.count, &value, &sent.valid_days)
         .map_err(|error| rule_refusal(&page.l10n, &error))?;
-    let batch = GiftCardBatch { is_given_away: !sent.given_away.is_empty(), ..batch };
+    let batch = GiftCardBatch { is_given_away: is_checked(&sent.given_away), ..batch };
     batch.check_life(&page.site.directory()).map_err(|invalid| web::forms::refuse_value(&page.l10n, &invalid))?;
 
     let person = operator_of(page);

@@ -1,7 +1,7 @@
 //! Exchange: goods that come back pay for the open sale, and only the difference changes hands.
 //!
 //! The law wants two documents. The sale closes first, so that a declined card leaves nothing to undo; the return
-//! follows as a [`LinkedReceipt`] receipt. Both carry the same `exchange` tender.
+//! follows as a linked receipt. Both carry the same `exchange` tender.
 
 use domain::ids::ReceiptId;
 use domain::money::Money;
@@ -24,7 +24,6 @@ use crate::payment::accounts::refund_to_accounts;
 use crate::returns::finding::sale;
 use crate::returns::refunds::{cash_of, refundable, require_not_on_credit, require_returnable};
 use crate::returns::{AS_PAID, ReturnPurpose, permit_refund, permit_return};
-use crate::sale::deferred::LinkedReceipt;
 use crate::sale::draft::ReceiptDraft;
 use crate::sale::goods;
 use crate::sale::promoting::carry_discounts;
@@ -147,7 +146,7 @@ impl Till {
                 ReceiptDraft::open(till_state.opening(ReceiptKind::Sale, operator, None)?).records
             }
         };
-        records.push(LinkedReceipt::of(return_draft, rest).record()?);
+        records.push(till_state.waiting_return(return_draft, rest)?);
         till_state.commit(permitted.and(TillChanges::of(records))).await?;
         Ok(dialogue.added(till_state, line))
     }
@@ -170,7 +169,7 @@ impl Till {
             return Ok(permitted);
         }
         grants.into_iter().for_each(|event| return_draft.note(event));
-        Ok(permitted.and(TillChanges::of(vec![LinkedReceipt::of(&return_draft, AS_PAID).record()?])))
+        Ok(permitted.and(TillChanges::of(vec![till_state.waiting_return(&return_draft, AS_PAID)?])))
     }
 
     /// Checks what could stop the return, while the sale can still be cancelled. Returns the payments that the goods
@@ -224,7 +223,8 @@ pub(crate) async fn cancel_exchange(till_state: &mut TillState) -> Result<TillRe
     carry_discounts(&mut draft, waiting.receipt.opening(), &[]).map_err(refused)?;
     // Nobody has approved it for this sale. A customer's own certificate stays with the customer.
     let is_taken_over = |own: &Exemption| own.by == ExemptBy::Cashier && waiting.receipt.exemption() == Some(own);
-    if sale.exemption().is_some_and(is_taken_over) {
+    let was_exempt = till_state.status().linked.as_ref().is_some_and(|linked| linked.was_sale_exempt);
+    if !was_exempt && sale.exemption().is_some_and(is_taken_over) {
         draft.decide(&ReceiptInput::Exempt(None)).map_err(refused)?;
     }
     till_state.commit(TillChanges::of(draft.records)).await?;

@@ -23,7 +23,8 @@ use crate::till_status::JournalRecord;
 impl LinkedReceipt {
     pub(crate) fn of(draft: &ReceiptDraft, tender: TenderKind) -> LinkedReceipt {
         let events = draft.records.iter().filter_map(JournalRecord::event).skip(1).cloned().collect();
-        LinkedReceipt { opening: draft.receipt.opening().clone(), events, tender, way: None, offset: None }
+        let opening = draft.receipt.opening().clone();
+        LinkedReceipt { opening, events, tender, way: None, offset: None, was_sale_exempt: false }
     }
 
     /// Makes the record that makes it follow the open receipt.
@@ -41,6 +42,15 @@ impl LinkedReceipt {
 }
 
 impl TillState {
+    /// Makes the record by which this return waits for the open sale, in place of any that did.
+    pub(crate) fn waiting_return(&self, draft: &ReceiptDraft, rest: TenderKind) -> Result<JournalRecord, TillError> {
+        let was_sale_exempt = match &self.status().linked {
+            Some(linked) => linked.was_sale_exempt,
+            None => self.receipt().is_some_and(|sale| sale.exemption().is_some()),
+        };
+        LinkedReceipt { was_sale_exempt, ..LinkedReceipt::of(draft, rest) }.record()
+    }
+
     pub(crate) fn linked_due(&self) -> Option<&LinkedReceipt> {
         self.status().linked.as_deref().filter(|linked| linked.offset.is_some())
     }

@@ -22,6 +22,9 @@ pub struct LinkedReceipt {
     pub(crate) way: Option<String>,
     /// Set when the first receipt closes: how much of that one was paid in exchanged goods.
     pub(crate) offset: Option<Money>,
+    /// The open sale was exempt from tax before the goods came back, so it stays so without them.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) was_sale_exempt: bool,
 }
 
 impl LinkedReceipt {

@@ -31,6 +31,25 @@ async fn burned(counter: &Counter) -> Receipt {
 }
 
 #[test]
+fn store_credit_above_the_limit_begins_only_after_its_approval() {
+    let shop = limited(CashierLimits { gift_load_day_max: Some(money("100.00")), ..CashierLimits::default() });
+    shop.run(async |counter| {
+        counter.open_shift_as("8", "4321", "0.00").await;
+        let sale = counter.sale(&[("1", "COFFEE")], "349.00").await;
+        let as_voucher = TillCommand::Answer(PromptAnswer::Gift(PromptAnswer::VOUCHER.to_owned()));
+        counter.asked(TillCommand::StoreCredit { of: sale.uid, lines: Vec::new() }).await;
+        assert_eq!(counter.lacks(as_voucher.clone()).await, "give_over_limit");
+        counter.give(TillCommand::Decline).await;
+        assert_eq!(counter.refused(TillCommand::CancelExchange).await, "no_exchange");
+
+        counter.asked(TillCommand::StoreCredit { of: sale.uid, lines: Vec::new() }).await;
+        counter.lacks(as_voucher).await;
+        let credit = closed(counter.give(approve("5", "5555")).await);
+        assert_eq!((credit.total, credit.approvals.len()), (money("349.00"), 1));
+    });
+}
+
+#[test]
 fn gift_cards_above_the_cashiers_limit_need_a_supervisor() {
     let shop = limited(CashierLimits { gift_load_day_max: Some(money("2500.00")), ..CashierLimits::default() });
     let over = pay(TenderKind::Cash, "1000.00");

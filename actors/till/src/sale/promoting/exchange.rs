@@ -18,7 +18,6 @@ use crate::returns::AS_PAID;
 use crate::returns::exchange::count_unrounded;
 use crate::returns::finding::sale;
 use crate::returns::refunds::require_returnable;
-use crate::sale::deferred::LinkedReceipt;
 use crate::sale::draft::ReceiptDraft;
 use crate::sale::promotion_state::ExchangedSale;
 use crate::storage::wire::sold;
@@ -111,7 +110,7 @@ impl Till {
         };
         let repriced = with_lines(&self.till_state, &waiting, returning).map_err(refused)?;
         if repriced.records != waiting.records {
-            draft.records.push(LinkedReceipt::of(&repriced, AS_PAID).record()?);
+            draft.records.push(self.till_state.waiting_return(&repriced, AS_PAID)?);
         }
         Ok(Some(SalePricing { draft, credit: repriced.receipt.due(), considered: outcome.considered }))
     }
