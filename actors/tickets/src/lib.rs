@@ -18,6 +18,8 @@
 //! - I-T11 A pass is used at most as often as it has visits, and a visit to a session takes a seat.
 //! - I-T12 An edit of the schedule reaches every ticket and reservation of its sessions, or changes nothing. It keeps
 //!   every admission.
+//! - I-T19 An exchange keeps its new tickets in the order of the old ones. The online shop refunds them only as far as
+//!   the old ones were paid online.
 //!
 //! Must never: make a receipt, or talk to a till's devices.
 

@@ -200,8 +200,8 @@ impl TicketReplica {
     }
 
     /// Prints a copy of a ticket or, with `None`, of the last sale's. Returns how many.
-    pub fn reprint(&mut self, paper: Option<PendingPrint>) -> usize {
-        let mut papers = paper.map_or_else(|| self.last.clone(), |paper| vec![paper]);
+    pub fn reprint(&mut self, papers: Option<Vec<PendingPrint>>) -> usize {
+        let mut papers = papers.unwrap_or_else(|| self.last.clone());
         papers.truncate(PAPERS_MAX.saturating_sub(self.papers.len()));
         let count = papers.len();
         for paper in papers {

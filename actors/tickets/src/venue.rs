@@ -28,6 +28,7 @@ mod slots;
 mod sold;
 mod stolen;
 mod sync;
+pub mod ticket_orders;
 mod timetable;
 mod usages;
 

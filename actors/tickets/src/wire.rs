@@ -19,6 +19,7 @@ use crate::is_default;
 use crate::plan::{HallId, SeatNo};
 use crate::programme::Programme;
 use crate::seats::{BookingNo, SeatMap, SeatRef};
+use crate::shop::billing::TillLine;
 use crate::ticket::{Ticket, TicketIssue};
 use crate::ticket_error::{TicketError, ensure};
 use crate::venue::receipts::ReceiptAttempt;
@@ -67,6 +68,9 @@ pub enum TicketRequest {
     Receipts(Vec<ReceiptAttempt>),
     /// Answer: how many per cent of each its terms refund today, which may be 0.
     Terms(Vec<TicketId>),
+    /// Searches by a guest's name or mail address, or by an order's number. Answer: a few
+    /// [`FoundOrder`](crate::venue::ticket_orders::FoundOrder)s.
+    Orders { text: String, is_for_today: bool },
 }
 
 /// This fraction of what was paid for a ticket goes back. `whole` is positive.
@@ -182,6 +186,9 @@ impl ReceiptNeeds {
 pub struct RefundPosting {
     pub(crate) business_day: Option<NaiveDate>,
     pub(crate) taxes: BTreeMap<TicketId, Money>,
+    /// An exchange has the lines of its new tickets.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) new_lines: BTreeMap<TicketId, TillLine>,
 }
 
 /// What a till or a gate has done. The server cannot refuse it.

@@ -23,7 +23,7 @@ use migrations::TicketsMigrator;
 use program::feature::{NodeContext, Registration};
 use runtime::reference::ActorRef;
 use tickets::office::BoxOfficeHandle;
-use tickets::shop::billing::ticket_line;
+use tickets::shop::billing::{TillLine, ticket_line};
 use tickets::ticket::{self, TicketId, TicketOrder};
 use tickets::ticket_error::TicketError;
 use tickets::ticket_replica::{ReceiptEnding, ReceiptTickets, TicketAmounts};
@@ -153,6 +153,7 @@ impl SeatsParticipant {
                     let Some(id) = ticket_id(&line.ticket) else { continue };
                     amounts.amounts.insert(id, booked.net_sales(ReceiptKind::Sale) + booked.taxed.tax);
                     amounts.taxes.insert(id, booked.taxed.tax);
+                    amounts.lines.extend(TillLine::of(&ended.receipt, line).map(|line| (id, line)));
                 }
                 let ending = match ended.receipt.kind {
                     _ if !ended.is_closed() => ReceiptEnding::Cancelled,

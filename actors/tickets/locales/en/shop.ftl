@@ -10,4 +10,6 @@ shop-refusal-refund-under-way = Another refund of this order is still under way.
 shop-refusal-too-many-requests = This has been asked too often for one order.
 shop-refusal-below-minimum = This sum is too small to be paid online.
 shop-refusal-provider = The payment service does not answer. Please try again.
+shop-refusal-paid-at-box-office = Some money for this ticket was paid at the box office, so only the box office can refund it.
+shop-refusal-several-sales = An exchange has issued some of these tickets. Please refund them apart from the others.
 shop-refusal-discounted-order = This order has a discount, so its tickets go back together. To return only some, please contact us.

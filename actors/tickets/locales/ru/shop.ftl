@@ -10,4 +10,6 @@ shop-refusal-refund-under-way = Другой возврат по этому за
 shop-refusal-too-many-requests = По этому заказу слишком много запросов.
 shop-refusal-below-minimum = Эта сумма слишком мала для оплаты онлайн.
 shop-refusal-provider = Платёжный сервис не отвечает. Повторите попытку.
+shop-refusal-paid-at-box-office = За этот билет доплачивали в кассе, поэтому вернуть его можно только там.
+shop-refusal-several-sales = Часть этих билетов выдана при обмене. Верните их отдельно от остальных.
 shop-refusal-discounted-order = В этом заказе есть скидка, поэтому билеты возвращаются вместе. Чтобы вернуть часть, свяжитесь с нами.

@@ -10,4 +10,6 @@ shop-refusal-refund-under-way = Інше повернення за цим зам
 shop-refusal-too-many-requests = За цим замовленням забагато запитів.
 shop-refusal-below-minimum = Ця сума замала для оплати онлайн.
 shop-refusal-provider = Платіжний сервіс не відповідає. Повторіть спробу.
+shop-refusal-paid-at-box-office = За цей квиток доплачували в касі, тому повернути його можна лише там.
+shop-refusal-several-sales = Частину цих квитків видано під час обміну. Поверніть їх окремо від решти.
 shop-refusal-discounted-order = У цьому замовленні є знижка, тому квитки повертаються разом. Щоб повернути частину, зв’яжіться з нами.

@@ -21,6 +21,10 @@ pub(crate) fn admitting_code(purchase: &Purchase, index: usize) -> Option<&str> 
     purchase.tickets.get(index)?.code().filter(|_| !is_revoked)
 }
 
+fn has_tickets(letter: PurchaseLetter) -> bool {
+    matches!(letter, PurchaseLetter::Tickets | PurchaseLetter::Changed | PurchaseLetter::Exchanged)
+}
+
 fn joined<S: AsRef<str>>(parts: &[S], between: &str) -> String {
     Vec::from_iter(parts.iter().map(AsRef::as_ref).filter(|part| !part.is_empty())).join(between)
 }
@@ -115,8 +119,8 @@ impl<'a> PurchasePapers<'a> {
         lines
     }
 
-    /// Lists the session, and the tickets that the letter is about.
-    fn details(&self, letter: PurchaseLetter) -> String {
+    /// Lists the tickets that the letter is about.
+    fn concerned(&self, letter: PurchaseLetter) -> Vec<&PurchasedTicket> {
         let last_wish = self.purchase.refunds.last().map(|refund| &refund.wish);
         let is_concerned = |(index, bought): &(usize, &PurchasedTicket)| match (letter, bought.standing.validity) {
             (PurchaseLetter::Cancelled, validity) => {
@@ -128,19 +132,45 @@ impl<'a> PurchasePapers<'a> {
             }
             (_, validity) => validity == TicketValidity::Valid,
         };
-        let Some(first) = self.purchase.leading_ticket() else { return String::new() };
-        let mut lines = vec![first.title.clone(), format!("{} · {}", self.starts(first), first.hall)];
-        let concerned = self.purchase.tickets.iter().enumerate().filter(is_concerned);
-        lines.extend(concerned.map(|(_, bought)| self.ticket_line(bought)));
+        self.purchase.tickets.iter().enumerate().filter(is_concerned).map(|(_, bought)| bought).collect()
+    }
+
+    /// Returns the ticket whose session the letter names first.
+    fn leading_ticket(&self, letter: PurchaseLetter) -> Option<&Ticket> {
+        let concerned = self.concerned(letter);
+        let leading = if letter == PurchaseLetter::Exchanged { concerned.last() } else { concerned.first() };
+        leading.copied().map(PurchasedTicket::current).or(self.purchase.leading_ticket())
+    }
+
+    fn session_lines(&self, ticket: &Ticket) -> [String; 2] {
+        [ticket.title.clone(), format!("{} · {}", self.starts(ticket), ticket.hall)]
+    }
+
+    /// Lists each session with its tickets that the letter is about.
+    fn details(&self, letter: PurchaseLetter) -> String {
+        let Some(first) = self.leading_ticket(letter) else { return String::new() };
+        let mut lines = Vec::from(self.session_lines(first));
+        let mut session = first.grant.session;
+        let mut concerned = self.concerned(letter);
+        concerned.sort_by_key(|bought| (bought.ticket.grant.session != session, bought.ticket.grant.session));
+        for bought in concerned {
+            if std::mem::replace(&mut session, bought.ticket.grant.session) != bought.ticket.grant.session {
+                lines.push(String::new());
+                lines.extend(self.session_lines(bought.current()));
+            }
+            lines.push(self.ticket_line(bought));
+        }
+        // The bill says nothing of the tickets that an exchange has added.
         if letter == PurchaseLetter::Tickets
             && let Some(bill) = &self.purchase.bill
+            && self.purchase.bought_online().count() == self.purchase.tickets.len()
         {
             lines.extend(self.sums(bill));
         }
         if let Some(printed) = first.terms.starts.filter(|printed| *printed != first.starts) {
             lines.push(format!("{}: {}", self.l10n.tr("found-moved-from"), self.l10n.moment(printed)));
         }
-        if matches!(letter, PurchaseLetter::Tickets | PurchaseLetter::Changed) {
+        if has_tickets(letter) {
             lines.extend(self.purchase.refund_terms(&self.l10n));
         }
         lines.join("\n")
@@ -150,13 +180,13 @@ impl<'a> PurchasePapers<'a> {
         let news = match letter {
             PurchaseLetter::Offer => self.l10n.tr("buy-subject-offer"),
             PurchaseLetter::Tickets => self.l10n.tr("buy-subject-tickets"),
-            PurchaseLetter::Changed => self.l10n.tr("buy-subject-changed"),
+            PurchaseLetter::Changed | PurchaseLetter::Exchanged => self.l10n.tr("buy-subject-changed"),
             PurchaseLetter::Cancelled => self.l10n.tr("buy-subject-cancelled"),
             PurchaseLetter::TooLate => self.l10n.tr("buy-subject-too-late"),
             PurchaseLetter::PaymentFailed => self.l10n.tr("buy-subject-payment-failed"),
             PurchaseLetter::Refunded(_) | PurchaseLetter::RefundFailed => self.l10n.tr("buy-subject-refunded"),
         };
-        match self.purchase.leading_ticket() {
+        match self.leading_ticket(letter) {
             Some(ticket) => format!("{news}: {}, {}", ticket.title, self.l10n.moment(ticket.starts)),
             None => format!("{news}: {}", self.order_name()),
         }
@@ -170,7 +200,18 @@ impl<'a> PurchasePapers<'a> {
             }
             PurchaseLetter::Tickets => self.l10n.tr("buy-mail-tickets"),
             PurchaseLetter::Changed => self.l10n.tr("buy-mail-changed"),
-            PurchaseLetter::Cancelled => self.l10n.tr("buy-mail-cancelled"),
+            PurchaseLetter::Exchanged => self.l10n.tr("buy-mail-exchanged"),
+            PurchaseLetter::Cancelled => {
+                let (online, at_till): (Vec<_>, Vec<_>) =
+                    self.concerned(letter).into_iter().partition(|bought| bought.is_paid_online());
+                let numbers = at_till.iter().filter_map(|bought| Some(bought.issue.as_ref()?.full_number()));
+                let numbers = [("tickets", Vec::from_iter(numbers).join(", ").into())];
+                match (online.is_empty(), at_till.is_empty()) {
+                    (_, true) => self.l10n.tr("buy-mail-cancelled"),
+                    (true, false) => self.l10n.tr("buy-owed-at-box-office"),
+                    (false, false) => self.l10n.tr_with("buy-mail-cancelled-partly", numbers),
+                }
+            }
             PurchaseLetter::TooLate => self.l10n.tr("buy-too-late"),
             PurchaseLetter::PaymentFailed => self.l10n.tr("buy-payment-failed"),
             PurchaseLetter::RefundFailed => self.l10n.tr("buy-refund-failed"),
@@ -197,12 +238,11 @@ pub(crate) fn compose(
     let link =
         format!("{}\n{}\n{}", papers.order_name(), settings.order_url(purchase.id), papers.l10n.tr("buy-mail-link"));
     let signature = joined(&[&papers.venue, &settings.contact], "\n");
-    let has_tickets = matches!(letter, PurchaseLetter::Tickets | PurchaseLetter::Changed);
     OutgoingMail {
         language,
         to: purchase.buyer.email.clone(),
         subject: papers.subject(letter),
         text: joined(&[papers.opening(letter), papers.details(letter), link, signature], "\n\n"),
-        file: if has_tickets { papers.pdf() } else { None },
+        file: if has_tickets(letter) { papers.pdf() } else { None },
     }
 }

@@ -54,7 +54,7 @@ pub(crate) fn values(purchase: &Purchase) -> [Value; 14] {
         purchase.store.as_str().into(),
         (purchase.number as i64).into(),
         purchase.placed_ms.into(),
-        i64::from(purchase.wish.session).into(),
+        i64::from(purchase.session()).into(),
         fold(&format!("{} {}", purchase.buyer.name, purchase.buyer.email)).into(),
         word_of(&purchase.status).into(),
         purchase.ends().map_or(purchase.placed_ms, |ends| ends.and_utc().timestamp_millis()).into(),

@@ -2,24 +2,23 @@
 
 use chrono::{Datelike, NaiveDate};
 use tickets::VenueTime;
-use tickets::ticket::TicketOrder;
 use tickets::ticket_error::TicketError;
 use tickets::ticket_replica::{PendingPrint, ReplicaView};
-use tickets::venue::bookings::Booking;
 use tickets::venue::sales::FoundTicket;
 use tickets::wire::BookingRequest;
 use tickets::wording::day_with_weekday;
 use tui::entry::InputLine;
 use tui::key::KeyCode;
 use tui::model::{Dialog, DialogRow};
-use tui::navigation::{by_digit, moved};
+use tui::navigation::by_digit;
 
+use super::found::FoundList;
 use super::touch::OfferTab;
-use super::{AfterSeats, BoxOffice, BoxOfficeEffect, BoxOfficeJob, Offer, VisitingPass, edit};
+use super::{BoxOffice, BoxOfficeEffect, BoxOfficeJob, VisitingPass, edit};
 
 const DIALOG_WIDTH: u16 = 70;
 /// So many rows can be chosen by a digit.
-const NUMBERED_ROWS: usize = 9;
+pub(crate) const NUMBERED_ROWS: usize = 9;
 const HELP: &[(&str, &str)] = &[
     ("4 Enter", "help-best"),
     ("C-12 Enter", "help-typed-seat"),
@@ -40,7 +39,7 @@ const HELP: &[(&str, &str)] = &[
 pub(crate) enum BoxOfficeDialog {
     Help,
     Ticket(Box<FoundTicket>),
-    Bookings(BookingChoices),
+    Found(FoundList),
     Question(BoxOfficeQuestion, InputLine),
     Days(Vec<NaiveDate>),
     /// A touch screen shows all parts of a large hall.
@@ -50,29 +49,11 @@ pub(crate) enum BoxOfficeDialog {
 #[derive(Clone, Debug)]
 pub(crate) enum BoxOfficeQuestion {
     BookingName,
-    BookingSearch,
+    GuestSearch,
+    GuestAtGate,
     Holder(Box<FoundTicket>),
     TicketNumber,
     Count { tariff: String },
-}
-
-#[derive(Clone, Debug)]
-pub(crate) struct BookingChoices {
-    bookings: Vec<Booking>,
-    /// Its title has the typed number in it. It is the last row.
-    namesake: Option<Offer>,
-    selected: Option<usize>,
-}
-
-impl BookingChoices {
-    /// Enter takes none of several reservations before the cashier has pointed at one.
-    pub(crate) fn new(bookings: Vec<Booking>, namesake: Option<Offer>) -> BookingChoices {
-        BookingChoices { selected: (bookings.len() == 1).then_some(0), bookings, namesake }
-    }
-
-    fn row_count(&self) -> usize {
-        self.bookings.len() + usize::from(self.namesake.is_some())
-    }
 }
 
 #[derive(Clone, Copy)]
@@ -104,7 +85,7 @@ impl TicketChoice {
     }
 }
 
-fn choice_row(index: usize, selected: Option<usize>, left: String, right: String) -> DialogRow {
+pub(crate) fn choice_row(index: usize, selected: Option<usize>, left: String, right: String) -> DialogRow {
     let key = if index < NUMBERED_ROWS { (index + 1).to_string() } else { " ".to_owned() };
     DialogRow::Choice { key, left, right, chosen: selected == Some(index) }
 }
@@ -141,16 +122,13 @@ impl BoxOffice {
                 self.dialog = Some(BoxOfficeDialog::Question(question, line));
                 effect
             }
-            (dialog, Some(row), _)
-            | (dialog @ BoxOfficeDialog::Bookings(BookingChoices { selected: Some(row), .. }), _, KeyCode::Enter) => {
-                self.choose_row(view, now, dialog, row)
+            (dialog, Some(row), _) => self.choose_row(view, now, dialog, row),
+            (BoxOfficeDialog::Found(list), _, KeyCode::Enter) if let Some(row) = list.selected() => {
+                self.choose_found(view, now, list, row)
             }
-            (BoxOfficeDialog::Bookings(mut choices), ..) => {
-                choices.selected = match choices.selected {
-                    None if code == KeyCode::Down => Some(0),
-                    selected => moved(selected.unwrap_or(0), choices.row_count(), code).or(selected),
-                };
-                self.show_dialog(BoxOfficeDialog::Bookings(choices))
+            (BoxOfficeDialog::Found(mut list), ..) => {
+                list.press(code);
+                self.show_dialog(BoxOfficeDialog::Found(list))
             }
             (dialog, ..) => self.show_dialog(dialog),
         }
@@ -167,10 +145,7 @@ impl BoxOffice {
             BoxOfficeDialog::Ticket(found) if row < TicketChoice::all_for(&found).len() => {
                 self.act_on_ticket(TicketChoice::all_for(&found)[row], found)
             }
-            BoxOfficeDialog::Bookings(choices) if row < choices.row_count() => match choices.bookings.get(row) {
-                Some(booking) => Some(BoxOfficeEffect::Add(TicketOrder::Booking(booking.number), AfterSeats::Tickets)),
-                None => self.choose(view, now, &choices.namesake?),
-            },
+            BoxOfficeDialog::Found(list) => self.choose_found(view, now, list, row),
             BoxOfficeDialog::Days(days) if row < days.len() => {
                 self.tab = Some(OfferTab::Day(days[row]));
                 self.show_offers()
@@ -188,7 +163,7 @@ impl BoxOffice {
             },
             TicketChoice::Reprint => {
                 let paper = PendingPrint { ticket: found.sold.ticket, issue: found.sold.issue, is_copy: true };
-                Some(BoxOfficeEffect::Run(BoxOfficeJob::Reprint(Some(Box::new(paper)))))
+                Some(BoxOfficeEffect::Run(BoxOfficeJob::Reprint(Some(vec![paper]))))
             }
             TicketChoice::Excuse => Some(BoxOfficeEffect::Run(BoxOfficeJob::Excuse(id, found.sold.issue.code))),
             TicketChoice::NameHolder => self.ask(BoxOfficeQuestion::Holder(found)),
@@ -210,7 +185,8 @@ impl BoxOffice {
                 name: text,
                 ..BookingRequest::default()
             }),
-            BoxOfficeQuestion::BookingSearch => BoxOfficeJob::Bookings(text),
+            BoxOfficeQuestion::GuestSearch => BoxOfficeJob::Guests(text),
+            BoxOfficeQuestion::GuestAtGate => BoxOfficeJob::GuestsAtGate(text),
             BoxOfficeQuestion::Holder(found) => {
                 BoxOfficeJob::NameHolder { pass: found.sold.ticket.grant.id, code: found.sold.issue.code, name: text }
             }
@@ -240,14 +216,16 @@ impl BoxOffice {
                 build("key-help", rows.collect(), "foot-close")
             }
             BoxOfficeDialog::Ticket(found) => build("ticket", self.ticket_rows(found), "foot-choose"),
-            BoxOfficeDialog::Bookings(choices) => {
-                let foot = if choices.row_count() > NUMBERED_ROWS { "foot-long-list" } else { "foot-choose" };
-                build("bookings", self.booking_rows(view, choices), foot)
+            BoxOfficeDialog::Found(list) => {
+                let foot = l10n.tr(if list.is_long() { "foot-long-list" } else { "foot-choose" });
+                Dialog::new(self.found_title(list), self.found_rows(view, list), foot, DIALOG_WIDTH)
             }
             BoxOfficeDialog::Question(question, line) => {
                 let (title, label) = match question {
                     BoxOfficeQuestion::BookingName => ("key-reserve", l10n.tr("name")),
-                    BoxOfficeQuestion::BookingSearch => ("bookings", l10n.tr("name-or-number")),
+                    BoxOfficeQuestion::GuestSearch | BoxOfficeQuestion::GuestAtGate => {
+                        ("find-guest", l10n.tr("name-or-number"))
+                    }
                     BoxOfficeQuestion::Holder(_) => ("do-name-holder", l10n.tr("name")),
                     BoxOfficeQuestion::TicketNumber => ("find-ticket", l10n.tr("keyed-number")),
                     BoxOfficeQuestion::Count { tariff } => ("key-count", tariff.clone()),
@@ -273,33 +251,6 @@ impl BoxOffice {
         for (index, choice) in TicketChoice::all_for(found).iter().enumerate() {
             rows.push(choice_row(index, None, self.localizer().tr(choice.label()), String::new()));
         }
-        rows
-    }
-
-    fn booking_rows(&self, view: &ReplicaView, choices: &BookingChoices) -> Vec<DialogRow> {
-        let mut rows = Vec::new();
-        let count = choices.bookings.len();
-        if count > NUMBERED_ROWS {
-            rows.push(DialogRow::Text(self.localizer().tr_with("many-bookings", [("count", count.into())])));
-        }
-        for (index, Booking { number, name, tickets, .. }) in choices.bookings.iter().enumerate() {
-            let first = tickets.first().map(|ticket| ticket.line_name(self.figures.formats())).unwrap_or_default();
-            let total = self.money(tickets.iter().map(|ticket| ticket.price).sum());
-            rows.push(choice_row(
-                index,
-                choices.selected,
-                format!("{number} {name}: {} × {first}", tickets.len()),
-                total,
-            ));
-        }
-        let namesake = choices.namesake.as_ref().and_then(|offer| match offer {
-            Offer::Session(id) => {
-                let session = view.programme.sessions.get(id)?;
-                Some(format!("{}  {}", self.figures.day_and_time(session.starts), session.show))
-            }
-            Offer::Season(name) | Offer::Pass(name) => Some(name.clone()),
-        });
-        rows.extend(namesake.map(|name| choice_row(count, choices.selected, name, String::new())));
         rows
     }
 }

@@ -6,6 +6,7 @@ use tickets::ticket_replica::ReplicaView;
 use tickets::{VenueTime, code};
 use tui::key::{KeyCode, KeyEvent, KeyEventKind};
 
+use super::dialogs::BoxOfficeQuestion;
 use super::model::title_with_age;
 use super::{BoxOffice, BoxOfficeEffect, BoxOfficeJob, JudgedScan, UsherRequest, edit};
 
@@ -24,6 +25,8 @@ impl BoxOffice {
         self.entry.clear();
         self.is_typing = false;
         self.last_scan = None;
+        self.dialog = None;
+        self.message = None;
     }
 
     /// Returns whether the request makes sense for the ticket that was scanned last.
@@ -57,7 +60,13 @@ impl BoxOffice {
             return Some(BoxOfficeEffect::Pass(key));
         }
 
+        self.message = None;
         match key.code {
+            KeyCode::F(6) if self.entry.is_empty() => return self.ask(BoxOfficeQuestion::GuestAtGate),
+            KeyCode::F(6) => {
+                self.last_scan = None;
+                return Some(BoxOfficeEffect::Run(BoxOfficeJob::GuestsAtGate(self.entry.take())));
+            }
             KeyCode::Enter if !self.entry.is_empty() => return self.scan_at_gate(self.entry.as_str().to_owned()),
             // Enter must not wave a guest through, because scanners send it.
             KeyCode::F(2) => return self.follow_scan(UsherRequest::WaveThrough { is_exit: self.is_exit }),

@@ -29,10 +29,22 @@ pub(crate) async fn run_job(
             Ok(JobOutcome::Nothing)
         }
         BoxOfficeJob::Find(text) => find_ticket(&office, text).await,
-        BoxOfficeJob::Bookings(text) => office.ask(&TicketRequest::Bookings(text)).await.map(JobOutcome::Bookings),
+        BoxOfficeJob::Bookings(text) => {
+            let bookings = office.ask(&TicketRequest::Bookings(text)).await?;
+            Ok(JobOutcome::Guests { bookings, orders: Vec::new() })
+        }
+        BoxOfficeJob::Guests(text) => {
+            let bookings = office.ask(&TicketRequest::Bookings(text.clone())).await?;
+            let orders = office.ask(&TicketRequest::Orders { text, is_for_today: false }).await?;
+            Ok(JobOutcome::Guests { bookings, orders })
+        }
+        BoxOfficeJob::GuestsAtGate(text) => {
+            let orders = office.ask(&TicketRequest::Orders { text, is_for_today: true }).await?;
+            Ok(JobOutcome::Guests { bookings: Vec::new(), orders })
+        }
         BoxOfficeJob::Book(request) => office.ask(&TicketRequest::Book(request)).await.map(JobOutcome::Booked),
         BoxOfficeJob::Reprint(pending) => {
-            let count = office.step(|replica| replica.reprint(pending.map(|boxed| *boxed))).await?;
+            let count = office.step(|replica| replica.reprint(pending)).await?;
             print();
             Ok(JobOutcome::Reprinted(count))
         }

@@ -5,6 +5,7 @@
 //! [`BoxOfficeEffect`]. It knows only what is selected and half typed.
 
 mod dialogs;
+mod found;
 mod gate;
 mod hall;
 mod jobs;
@@ -27,6 +28,7 @@ use tickets::ticket_error::TicketError;
 use tickets::ticket_replica::{PendingPrint, ReplicaView};
 use tickets::venue::bookings::Booking;
 use tickets::venue::sales::FoundTicket;
+use tickets::venue::ticket_orders::FoundOrder;
 use tickets::wire::BookingRequest;
 use tui::entry::InputLine;
 use tui::formats::ScreenFormats;
@@ -34,7 +36,8 @@ use tui::key::{KeyCode, KeyEvent, KeyEventKind};
 use tui::model::{MessageKind, ScreenMessage};
 use web::texts::{Language, Localizer, Texts};
 
-use dialogs::{BookingChoices, BoxOfficeDialog, BoxOfficeQuestion};
+use dialogs::{BoxOfficeDialog, BoxOfficeQuestion};
+use found::FoundList;
 use hall::{HallView, SeatPurpose};
 use touch::OfferTab;
 
@@ -49,10 +52,15 @@ pub enum BoxOfficeJob {
     Watch(Option<SessionId>),
     /// A ticket, by its code or number.
     Find(String),
+    /// It finds only reservations, because the number may also be a part of a title or a time.
     Bookings(String),
+    /// It finds reservations and orders by a name or a number.
+    Guests(String),
+    /// It finds the orders that admit today.
+    GuestsAtGate(String),
     Book(BookingRequest),
     /// `None`: the tickets of the last sale.
-    Reprint(Option<Box<PendingPrint>>),
+    Reprint(Option<Vec<PendingPrint>>),
     /// The text is the ticket's code.
     Excuse(TicketId, String),
     NameHolder {
@@ -90,7 +98,7 @@ pub enum AfterSeats {
 pub enum JobOutcome {
     Nothing,
     Found(Box<FoundTicket>),
-    Bookings(Vec<Booking>),
+    Guests { bookings: Vec<Booking>, orders: Vec<FoundOrder> },
     Booked(Box<Booking>),
     Reprinted(usize),
     Judged(GateVerdict),
@@ -357,7 +365,7 @@ impl BoxOffice {
         outcome: Result<JobOutcome, TicketError>,
     ) -> Option<BoxOfficeEffect> {
         let namesake = self.namesake.take();
-        let has_bookings = matches!(&outcome, Ok(JobOutcome::Bookings(found)) if !found.is_empty());
+        let has_bookings = matches!(&outcome, Ok(JobOutcome::Guests { bookings, .. }) if !bookings.is_empty());
         if let Some(offer) = namesake.as_ref().filter(|_| !has_bookings) {
             return self.choose(view, now, offer);
         }
@@ -375,11 +383,16 @@ impl BoxOffice {
                 return (!is_green).then_some(BoxOfficeEffect::Bell);
             }
             (_, Ok(JobOutcome::Found(found))) => self.dialog = Some(BoxOfficeDialog::Ticket(found)),
-            (_, Ok(JobOutcome::Bookings(found))) if found.is_empty() => {
-                return self.show_error(&TicketError::NoBooking);
+            (job, Ok(JobOutcome::Guests { bookings, orders })) if bookings.is_empty() && orders.is_empty() => {
+                return match job {
+                    BoxOfficeJob::GuestsAtGate(_) => self.refuse(self.localizer().tr("no-guest-today")),
+                    BoxOfficeJob::Guests(text) if !text.is_empty() => self.refuse(self.localizer().tr("no-guest")),
+                    _ => self.show_error(&TicketError::NoBooking),
+                };
             }
-            (_, Ok(JobOutcome::Bookings(found))) => {
-                self.dialog = Some(BoxOfficeDialog::Bookings(BookingChoices::new(found, namesake)))
+            (job, Ok(JobOutcome::Guests { bookings, orders })) => {
+                let is_at_gate = matches!(job, BoxOfficeJob::GuestsAtGate(_));
+                self.dialog = Some(BoxOfficeDialog::Found(FoundList::of_guests(bookings, orders, namesake, is_at_gate)))
             }
             (_, Ok(JobOutcome::Booked(booking))) => {
                 let number = booking.number.to_string();

@@ -21,7 +21,7 @@ use super::{BoxOffice, BoxOfficePage, Offer};
 type Keys = &'static [(&'static str, &'static str)];
 const LIST_KEYS: Keys = &[
     ("Enter", "key-open"),
-    ("F6", "key-bookings"),
+    ("F6", "key-guest"),
     ("Ctrl+R", "key-receipt"),
     ("F9", "key-till"),
     ("F1", "key-help"),
@@ -50,6 +50,7 @@ const GATE_KEYS: Keys = &[
     ("F4", "key-direction"),
     ("F2", "key-wave"),
     ("F5", "key-party"),
+    ("F6", "key-guest"),
     ("F8", "key-undo"),
     ("Ctrl+R", "key-till"),
     ("Ctrl+Q", "key-leave"),
@@ -165,7 +166,8 @@ impl BoxOffice {
         let mode = if self.is_exit { l10n.tr("mode-exit") } else { l10n.tr("mode-entry") };
         self.frame(cover, GATE_KEYS, mode, String::new(), model);
         model.mood = if self.is_exit { FrameMode::Return } else { FrameMode::Sale };
-        model.message = None;
+        model.dialog = self.dialog.as_ref().map(|dialog| self.dialog_model(view, now, dialog));
+        model.message.clone_from(&self.message);
         model.place = l10n.tr_with("gate", [("name", gate.into())]);
         model.document = self.figures.time(now.time());
     }

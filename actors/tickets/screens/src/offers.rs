@@ -80,9 +80,7 @@ impl BoxOffice {
             (KeyCode::Enter, BoxOfficePage::Season(..)) => self.open_season_hall(view),
             (KeyCode::Enter, _) => self.submit_entry(view, now, offers.get(at)),
             (KeyCode::F(7), _) => Some(BoxOfficeEffect::Run(BoxOfficeJob::Reprint(None))),
-            (KeyCode::F(6), _) => {
-                Some(BoxOfficeEffect::Run(BoxOfficeJob::Bookings(self.entry.take().trim().to_owned())))
-            }
+            (KeyCode::F(6), _) => Some(BoxOfficeEffect::Run(BoxOfficeJob::Guests(self.entry.take().trim().to_owned()))),
             (code, page) => match moved(at, offers.len(), code) {
                 Some(to) => {
                     self.selected = offers.get(to).cloned();
@@ -104,7 +102,8 @@ impl BoxOffice {
         let typed = self.entry.as_str().trim();
         if is_number(typed) && (selected.is_none() || view.is_online) {
             self.namesake = selected.cloned();
-            return Some(BoxOfficeEffect::Run(BoxOfficeJob::Bookings(self.entry.take())));
+            let job = if selected.is_some() { BoxOfficeJob::Bookings } else { BoxOfficeJob::Guests };
+            return Some(BoxOfficeEffect::Run(job(self.entry.take())));
         }
         if is_ticket_number(typed) {
             return Some(BoxOfficeEffect::Run(BoxOfficeJob::Find(self.entry.take())));

@@ -125,6 +125,9 @@ impl BoxOfficeSession {
                 None
             }
             ActiveScreen::Receipt => return pass_to_till,
+            ActiveScreen::Gate if self.screen.is_asking() => {
+                self.screen.press(&self.view(), self.office.clock.now(), key)
+            }
             ActiveScreen::Gate => self.screen.press_at_gate(key),
             ActiveScreen::BoxOffice if !host.takes_items(till) && key.code == KeyCode::Esc => return pass_to_till,
             ActiveScreen::BoxOffice if host.shows_change() && dismisses_change(key) => return pass_to_till,

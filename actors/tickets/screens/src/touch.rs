@@ -81,6 +81,8 @@ pub(crate) enum UsherTap {
     WaveThrough,
     AdmitParty,
     Undo,
+    FindGuest,
+    Confirm,
 }
 
 /// `name` is the action's name in a shop's key bindings.
@@ -122,6 +124,7 @@ impl BoxOffice {
         match &self.dialog {
             Some(BoxOfficeDialog::Ticket(found)) => found.sold.ticket.grant.id.hash(hasher),
             Some(BoxOfficeDialog::Question(question, _)) => discriminant(question).hash(hasher),
+            Some(BoxOfficeDialog::Found(list)) => list.hash_scene(hasher),
             _ => {}
         }
         self.last_scan.as_ref().map(|scan| (&scan.code, discriminant(&scan.verdict))).hash(hasher);
@@ -151,7 +154,7 @@ impl BoxOffice {
             BoxOfficeTap::LookUp => {
                 let text = self.entry.take().trim().to_owned();
                 self.is_typing = false;
-                let job = if is_ticket_number(&text) { BoxOfficeJob::Find(text) } else { BoxOfficeJob::Bookings(text) };
+                let job = if is_ticket_number(&text) { BoxOfficeJob::Find(text) } else { BoxOfficeJob::Guests(text) };
                 Some(BoxOfficeEffect::Run(job))
             }
             BoxOfficeTap::Offer(Offer::Session(id)) if self.hall().is_some_and(|hall| hall.session == id) => None,
@@ -171,7 +174,7 @@ impl BoxOffice {
             BoxOfficeTap::BookVisit => self.take_chosen_seats(AfterSeats::Tickets),
             BoxOfficeTap::Reserve => self.ask_booking_name(),
             BoxOfficeTap::Bookings => Some(BoxOfficeEffect::Run(BoxOfficeJob::Bookings(String::new()))),
-            BoxOfficeTap::FindBooking => self.ask(BoxOfficeQuestion::BookingSearch),
+            BoxOfficeTap::FindBooking => self.ask(BoxOfficeQuestion::GuestSearch),
             BoxOfficeTap::FindTicket => self.ask(BoxOfficeQuestion::TicketNumber),
             BoxOfficeTap::ReprintLast => Some(BoxOfficeEffect::Run(BoxOfficeJob::Reprint(None))),
             BoxOfficeTap::Confirm => self.key_in_dialog(view, now, dialog?, KeyCode::Enter),
@@ -201,8 +204,16 @@ impl BoxOffice {
         }
     }
 
-    pub(crate) fn tap_at_gate(&mut self, tap: UsherTap) -> Option<BoxOfficeEffect> {
+    pub(crate) fn tap_at_gate(&mut self, view: &ReplicaView, now: VenueTime, tap: UsherTap) -> Option<BoxOfficeEffect> {
         match tap {
+            UsherTap::FindGuest => {
+                self.clear_gate();
+                return self.ask(BoxOfficeQuestion::GuestAtGate);
+            }
+            UsherTap::Confirm => {
+                let dialog = self.dialog.take()?;
+                return self.key_in_dialog(view, now, dialog, KeyCode::Enter);
+            }
             UsherTap::CheckNumber => return self.press_at_gate(KeyCode::Enter.into()),
             UsherTap::WaveThrough => return self.follow_scan(UsherRequest::WaveThrough { is_exit: self.is_exit }),
             UsherTap::AdmitParty => return self.follow_scan(UsherRequest::Act(GateAction::AdmitParty)),

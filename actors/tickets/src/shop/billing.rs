@@ -15,6 +15,7 @@ use domain::rounding;
 use domain::tax::LineTax;
 use domain::vat::VatRate;
 use futures_util::future::BoxFuture;
+use messages::v1::receipt::{Receipt, ReceiptLine};
 use sea_orm::DbErr;
 use serde::{Deserialize, Serialize};
 use web::texts::Localizer;
@@ -99,7 +100,44 @@ struct BilledLine {
     off: Vec<Deduction>,
 }
 
-/// It has a line for each ticket of its order, by index.
+/// A till has sold a ticket on this line. It says enough for the shop to have the line returned.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TillLine {
+    /// It counts from 1.
+    number: u32,
+    prices: PriceVat,
+    billed: BilledLine,
+}
+
+impl TillLine {
+    /// Returns `None` if only a till can take the line back, because points or the rounding of cash depend on it.
+    pub fn of(sale: &Receipt, line: &ReceiptLine) -> Option<TillLine> {
+        let is_rounded = line.off.iter().any(|part| part.by == off::OffBy::Rounding);
+        let sums = BilledTicket { paid: line.amount, tax: line.vat };
+        let billed = BilledLine { sums, rate: line.vat_rate, taxes: line.taxes.clone(), off: line.off.clone() };
+        (sale.accounts.is_empty() && !is_rounded).then(|| TillLine {
+            number: line.line,
+            prices: sale.price_vat(),
+            billed,
+        })
+    }
+
+    pub(crate) fn index(&self) -> usize {
+        self.number.saturating_sub(1) as usize
+    }
+
+    pub(crate) fn refund(&self, share: RefundShare) -> BilledTicket {
+        self.billed.sums.share(share)
+    }
+}
+
+impl BilledTicket {
+    fn share(self, RefundShare { part, whole }: RefundShare) -> BilledTicket {
+        BilledTicket { paid: rounding::share(self.paid, part, whole), tax: rounding::share(self.tax, part, whole) }
+    }
+}
+
+/// It has a line for each ticket that its order has bought online, by index.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PurchaseBill {
     lines: Vec<BilledLine>,
@@ -109,6 +147,16 @@ pub struct PurchaseBill {
 }
 
 impl PurchaseBill {
+    /// Makes a bill that has these lines of one sale at their own indexes. The places between them mean nothing.
+    pub(crate) fn of_till_lines(lines: &[&TillLine]) -> Option<PurchaseBill> {
+        let last = lines.iter().max_by_key(|line| line.number)?;
+        let mut billed = vec![last.billed.clone(); last.index() + 1];
+        for line in lines {
+            billed[line.index()] = line.billed.clone();
+        }
+        Some(PurchaseBill { lines: billed, prices: last.prices, promotions: None })
+    }
+
     pub fn total(&self) -> Money {
         self.lines.iter().map(|line| line.sums.paid).sum()
     }
@@ -117,9 +165,8 @@ impl PurchaseBill {
         self.lines.get(index).map(|line| line.sums).unwrap_or_default()
     }
 
-    pub fn refund(&self, index: usize, RefundShare { part, whole }: RefundShare) -> BilledTicket {
-        let BilledTicket { paid, tax } = self.line(index);
-        BilledTicket { paid: rounding::share(paid, part, whole), tax: rounding::share(tax, part, whole) }
+    pub fn refund(&self, index: usize, share: RefundShare) -> BilledTicket {
+        self.line(index).share(share)
     }
 
     pub fn discount(&self) -> Money {

@@ -10,9 +10,10 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use web::texts::Language;
 
-use super::billing::PurchaseBill;
+use super::billing::{BilledTicket, PurchaseBill, TillLine};
 use super::refusal::ShopRefusal;
 use crate::ids::SessionId;
+use crate::is_default;
 use crate::plan::SeatNo;
 use crate::ticket::{Ticket, TicketIssue};
 use crate::ticket_error::TicketError;
@@ -128,6 +129,21 @@ pub struct TicketStanding {
     /// A gate has let its holder in.
     #[serde(default)]
     pub is_used: bool,
+    /// It came back for other tickets of this order.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub is_exchanged: bool,
+}
+
+/// Says how a ticket came into its order, and so how its money goes back.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum TicketOrigin {
+    #[default]
+    Shop,
+    /// A till has sold it on this line, wholly for tickets that were paid online.
+    Exchange(Box<TillLine>),
+    /// A till has sold it in an exchange and has taken money for it, so a till refunds it.
+    BoxOffice,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -136,13 +152,26 @@ pub struct PurchasedTicket {
     pub ticket: Ticket,
     pub issue: Option<TicketIssue>,
     pub standing: TicketStanding,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub origin: TicketOrigin,
 }
 
 impl PurchasedTicket {
-    pub(super) fn new(ticket: Ticket) -> PurchasedTicket {
-        let standing =
-            TicketStanding { validity: TicketValidity::Valid, changed: None, new_code: None, is_used: false };
-        PurchasedTicket { ticket, issue: None, standing }
+    pub(crate) fn new(ticket: Ticket) -> PurchasedTicket {
+        let validity = TicketValidity::Valid;
+        let standing = TicketStanding { validity, changed: None, new_code: None, is_used: false, is_exchanged: false };
+        PurchasedTicket { ticket, issue: None, standing, origin: TicketOrigin::Shop }
+    }
+
+    pub fn is_paid_online(&self) -> bool {
+        self.origin != TicketOrigin::BoxOffice
+    }
+
+    pub(crate) fn till_line(&self) -> Option<&TillLine> {
+        match &self.origin {
+            TicketOrigin::Exchange(line) => Some(line),
+            TicketOrigin::Shop | TicketOrigin::BoxOffice => None,
+        }
     }
 
     pub fn current(&self) -> &Ticket {
@@ -241,6 +270,8 @@ pub enum PurchaseLetter {
     Tickets,
     /// The time, the hall, the show or a code has changed.
     Changed,
+    /// The box office has given new tickets for old ones.
+    Exchanged,
     /// The tickets cannot be used, and their money is on its way back.
     Cancelled,
     /// The payment came too late, and is on its way back.
@@ -327,13 +358,18 @@ pub struct Purchase {
 }
 
 impl Purchase {
-    pub fn sold_tickets(&self) -> Vec<Ticket> {
-        self.tickets.iter().map(|bought| bought.ticket.clone()).collect()
+    /// Lists the tickets that its bill has. Those of exchanges follow them in `tickets`.
+    pub fn bought_online(&self) -> impl Iterator<Item = &PurchasedTicket> {
+        self.tickets.iter().filter(|bought| bought.origin == TicketOrigin::Shop)
     }
 
-    /// Returns the local time at which its session ends.
+    pub fn sold_tickets(&self) -> Vec<Ticket> {
+        self.bought_online().map(|bought| bought.ticket.clone()).collect()
+    }
+
+    /// Returns the local time at which its last session ends.
     pub fn ends(&self) -> Option<NaiveDateTime> {
-        self.tickets.first().map(|bought| bought.current().grant.until)
+        self.tickets.iter().map(|bought| bought.current().grant.until).max()
     }
 
     pub fn awaits_customer(&self) -> bool {
@@ -368,7 +404,14 @@ impl Purchase {
     }
 
     pub(crate) fn amount_of(&self, lines: &[RefundedTicket]) -> Money {
-        lines.iter().filter_map(|line| Some(self.bill.as_ref()?.refund(line.index, line.share).paid)).sum()
+        lines.iter().map(|line| self.refund_of(line).paid).sum()
+    }
+
+    pub(crate) fn refund_of(&self, line: &RefundedTicket) -> BilledTicket {
+        match self.tickets.get(line.index).and_then(PurchasedTicket::till_line) {
+            Some(sold_on) => sold_on.refund(line.share),
+            None => self.bill.as_ref().map(|bill| bill.refund(line.index, line.share)).unwrap_or_default(),
+        }
     }
 
     /// Of two copies, the one with the higher rank is the later.
@@ -385,6 +428,7 @@ impl Purchase {
     pub fn needs_trail(&self, before: Option<&Purchase>) -> bool {
         let is_same = before.is_some_and(|before| {
             before.status == self.status
+                && before.tickets.len() == self.tickets.len()
                 && before.checkout == self.checkout
                 && before.refunds == self.refunds
                 && before.buyer == self.buyer

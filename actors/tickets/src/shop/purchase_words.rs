@@ -3,6 +3,7 @@
 use web::texts::Localizer;
 
 use super::purchase::{Purchase, PurchasedTicket, TicketValidity};
+use crate::ids::SessionId;
 use crate::ticket::Ticket;
 
 impl Purchase {
@@ -16,6 +17,16 @@ impl Purchase {
 
     /// Returns the ticket that speaks for the session. A refunded one no longer follows its changes.
     pub fn leading_ticket(&self) -> Option<&Ticket> {
-        self.tickets.iter().min_by_key(|bought| bought.standing.validity.is_refunded()).map(PurchasedTicket::current)
+        self.present_tickets().min_by_key(|bought| bought.standing.validity.is_refunded()).map(PurchasedTicket::current)
+    }
+
+    /// Returns the session under which it is listed.
+    pub fn session(&self) -> SessionId {
+        self.leading_ticket().and_then(Ticket::place).map_or(self.wish.session, |(session, _)| session)
+    }
+
+    /// Lists the tickets without those whose places others have taken.
+    pub fn present_tickets(&self) -> impl Iterator<Item = &PurchasedTicket> {
+        self.tickets.iter().filter(|bought| !bought.standing.is_exchanged)
     }
 }

@@ -24,6 +24,10 @@ pub enum ShopRefusal {
     RefundUnderWay,
     /// Only staff refund a part of it.
     DiscountedOrder,
+    /// An exchange has taken money for the ticket.
+    PaidAtBoxOffice,
+    /// The tickets are from different receipts.
+    SeveralSales,
     TooManyRequests,
     Rule(TicketError),
 }

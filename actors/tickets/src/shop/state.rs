@@ -184,7 +184,7 @@ impl ShopLedger {
             return;
         }
         let state = &mut self.state;
-        let numbers = copy.tickets.iter().filter_map(|bought| Some(bought.issue.as_ref()?.number));
+        let numbers = copy.bought_online().filter_map(|bought| Some(bought.issue.as_ref()?.number));
         state.last_ticket = numbers.fold(state.last_ticket, u64::max);
         state.last_purchase = state.last_purchase.max(copy.number);
         state.release(copy.id);

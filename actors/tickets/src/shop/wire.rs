@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::mirror::MirrorPart;
-use super::purchase::{Purchase, RefundedTicket, TicketStanding};
+use super::purchase::{Purchase, PurchasedTicket, RefundedTicket, TicketStanding};
 use crate::code::TicketPublicKey;
 use crate::plan::SeatNo;
 use crate::seats::SeatRef;
@@ -75,6 +75,8 @@ pub struct VenueShopReport {
     pub(crate) epoch: u64,
     pub(crate) answers: Vec<VenueAnswer>,
     pub(crate) standings: BTreeMap<Uuid, Vec<TicketStanding>>,
+    /// Exchanges have added these tickets to purchases that `standings` has too.
+    pub(crate) joined: BTreeMap<Uuid, Vec<PurchasedTicket>>,
     /// In each epoch the venue lists its holds once, in case the shop has forgotten one.
     pub(crate) holds: Vec<Uuid>,
     /// The sessions of these holds were cancelled, so nobody should pay for them any more.

@@ -13,6 +13,7 @@ use crate::VenueTime;
 use crate::code::Signer;
 use crate::ids::TicketId;
 use crate::seats::{BookingNo, SeatRef};
+use crate::shop::billing::TillLine;
 use crate::ticket::{SeatPricing, TICKETS_MAX, Ticket, TicketIssue, TicketOrder, check_bundles};
 use crate::ticket_error::{TicketError, ensure};
 use crate::wire::{PrintedSession, ReceiptNeeds, RefundPosting, SaleConditions, TicketExchange, TicketFact};
@@ -75,6 +76,7 @@ pub struct TicketAmounts {
     /// This much was paid or refunded for each.
     pub amounts: BTreeMap<TicketId, Money>,
     pub taxes: BTreeMap<TicketId, Money>,
+    pub lines: BTreeMap<TicketId, TillLine>,
 }
 
 #[derive(Clone, Debug)]
@@ -213,7 +215,9 @@ impl TicketReplica {
         let (sale, refunded) = match ending {
             // A sale's refunds are those of its exchange, whose return must follow.
             ReceiptEnding::Sale(sale) => {
-                let refunded = TicketAmounts { business_day: sale.business_day, amounts: refunds, taxes: refund_taxes };
+                let business_day = sale.business_day;
+                let refunded =
+                    TicketAmounts { business_day, amounts: refunds, taxes: refund_taxes, ..TicketAmounts::default() };
                 (sale, refunded)
             }
             ReceiptEnding::Return(refunded) => (TicketAmounts::default(), refunded),
@@ -246,7 +250,8 @@ impl TicketReplica {
             }
         }
         if declared.epoch > 0 || !sold.is_empty() {
-            let posting = RefundPosting { business_day: refunded.business_day, taxes: refunded.taxes };
+            let new_lines = if refunded.amounts.is_empty() { BTreeMap::new() } else { sale.lines };
+            let posting = RefundPosting { business_day: refunded.business_day, taxes: refunded.taxes, new_lines };
             let refunded = refunded.amounts.into_iter().collect();
             push(&mut self.facts, TicketFact::Ended { claim: declared.claim, sold, refunded, posting });
         }

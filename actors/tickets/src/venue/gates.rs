@@ -32,7 +32,7 @@ impl Venue {
         let entries_before = self.usages.change(grant, version, is_recalled, change);
         self.log_admissions(&grant, &entries_before);
         if let Some(sold) = self.tickets.with_code(&grant) {
-            self.online.touch_purchase(sold.issue.receipt);
+            self.online.touch_purchase(sold.order());
         }
     }
 

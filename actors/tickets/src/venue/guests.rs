@@ -10,7 +10,6 @@ use crate::VenueTime;
 use crate::ids::SessionId;
 use crate::programme::Session;
 use crate::session_move::{NewSeat, PlannedChange, SessionGuests};
-use crate::shop::SHOP;
 use crate::venue::planning::SessionEdit;
 
 impl Venue {
@@ -30,8 +29,8 @@ impl Venue {
             let Some(guests) = all.get_mut(&session) else { continue };
             guests.paid += sold.issue.paid;
             guests.admitted += usize::from(!self.usages.scans_of(sold).is_empty());
-            if sold.issue.till == SHOP {
-                guests.online_orders += usize::from(online_orders.insert((session, sold.issue.receipt)));
+            if self.online.purchase_of(sold).is_some() {
+                guests.online_orders += usize::from(online_orders.insert((session, sold.order())));
             } else {
                 guests.other_parties += usize::from(other_sales.insert((session, sold.party())));
             }

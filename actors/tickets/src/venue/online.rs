@@ -17,6 +17,7 @@ use self::holds::OnlineHold;
 use self::mirroring::MirrorProgress;
 use super::Venue;
 use super::receipts::ReceiptBacklog;
+use super::sales::SoldTicket;
 use super::sold::SoldTickets;
 use crate::VenueTime;
 use crate::ids::SessionId;
@@ -83,13 +84,18 @@ impl OnlineSales {
         self.record.till
     }
 
+    /// Returns the online order that a ticket belongs to.
+    pub(super) fn purchase_of(&self, sold: &SoldTicket) -> Option<&Purchase> {
+        self.purchases.get(self.line.purchase_ids.get(&sold.order())?)
+    }
+
     pub(crate) fn touch_map(&mut self, session: SessionId) {
         if let Some(epoch) = &mut self.line.epoch {
             epoch.mirror.touched.insert(session);
         }
     }
 
-    /// A ticket of this receipt has changed.
+    /// A ticket has changed in the order that this receipt began.
     pub(crate) fn touch_purchase(&mut self, receipt: ReceiptId) {
         self.line.suspects.extend(self.line.purchase_ids.get(&receipt));
     }
@@ -159,7 +165,7 @@ impl Venue {
 
         // After a restore, neither seats nor tickets are known for sure until all machines have reported.
         if self.machines.outstanding().is_empty() {
-            report.standings = self.changed_standings();
+            self.report_changed_tickets(report);
             // The seats of an allotment are numbered by the halls that the shop's programme must have by then.
             let machine =
                 self.machines.all().get(&SHOP).filter(|_| epoch.mirror.has_programme(self.timetable.programme()));

@@ -15,7 +15,7 @@ use web::texts::Localizer;
 use crate::VenueTime;
 use crate::shop::billing::PurchaseBill;
 use crate::shop::billing::ticket_line;
-use crate::shop::purchase::{Purchase, PurchaseStatus, RefundedTicket};
+use crate::shop::purchase::{Purchase, PurchaseRefund, PurchaseStatus, RefundedTicket};
 use crate::tables::{NamedTable, RecordTable};
 use crate::ticket::Ticket;
 use crate::wire::RefundShare;
@@ -59,17 +59,34 @@ impl DueReceipt {
             refunded: Vec::new(),
         };
         let paid = purchase.refunds.iter().filter(|refund| refund.return_receipt().is_some());
-        let mut receipts: Vec<DueReceipt> = paid
-            .map(|refund| DueReceipt {
+        let return_of = |refund: &PurchaseRefund| {
+            let returned = DueReceipt {
                 uid: refund.receipt,
                 of: Some(sale.uid),
                 charged_back: refund.charged_back,
                 refunded: refund.lines.clone(),
                 ..sale.clone()
-            })
-            .collect();
+            };
+            returned.of_exchange(purchase).unwrap_or(returned)
+        };
+        let mut receipts = Vec::from_iter(paid.map(return_of));
         receipts.push(sale);
         receipts
+    }
+
+    /// Turns the return of tickets that an exchange has issued into one of that exchange's sale, by its lines.
+    fn of_exchange(&self, purchase: &Purchase) -> Option<DueReceipt> {
+        let returned = self.refunded.iter().map(|back| purchase.tickets.get(back.index)).collect::<Option<Vec<_>>>()?;
+        let lines = returned.iter().map(|bought| bought.till_line()).collect::<Option<Vec<_>>>()?;
+        let first = returned.first()?;
+        let mut tickets = vec![first.ticket.clone(); lines.iter().map(|line| line.index() + 1).max()?];
+        let mut refunded = Vec::new();
+        for ((bought, line), back) in returned.iter().zip(&lines).zip(&self.refunded) {
+            tickets[line.index()] = bought.ticket.clone();
+            refunded.push(RefundedTicket { index: line.index(), share: back.share });
+        }
+        let of = Some(first.issue.as_ref()?.receipt);
+        Some(DueReceipt { of, bill: PurchaseBill::of_till_lines(&lines)?, tickets, refunded, ..self.clone() })
     }
 
     pub fn lines(&self, formats: Option<&LocalFormats>) -> Vec<NewLine> {

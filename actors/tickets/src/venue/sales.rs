@@ -18,6 +18,8 @@ use crate::is_default;
 use crate::programme::Session;
 use crate::reports::{RefundPayout, TicketIncident};
 use crate::seats::{SeatHolder, SeatMark, SeatRef, SeatSlot};
+use crate::shop::SHOP;
+use crate::shop::billing::TillLine;
 use crate::ticket::{Ticket, TicketIssue};
 use crate::ticket_error::{TicketError, ensure};
 use crate::wire::{RefundPosting, TicketFact};
@@ -47,6 +49,15 @@ pub struct SoldTicket {
     /// A pass may belong to one person.
     #[serde(default, skip_serializing_if = "is_default")]
     pub holder: String,
+    /// Through an exchange it has joined the order that this receipt began.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(super) order: Option<ReceiptId>,
+    /// It has this line if a till has sold it wholly for tickets that were paid online.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(super) online_line: Option<Box<TillLine>>,
+    /// It came back for other tickets.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(super) is_exchanged: bool,
 }
 
 impl SoldTicket {
@@ -62,6 +73,9 @@ impl SoldTicket {
             new_codes: Vec::new(),
             joined: None,
             holder: String::new(),
+            order: None,
+            online_line: None,
+            is_exchanged: false,
         }
     }
 
@@ -72,6 +86,16 @@ impl SoldTicket {
     /// Returns what its present code allows.
     pub(super) fn grant(&self) -> TicketGrant {
         TicketGrant { id: self.new_codes.last().copied().unwrap_or(self.ticket.grant.id), ..self.ticket.grant }
+    }
+
+    /// An order is known by the receipt that began it, in whichever channel.
+    pub fn order(&self) -> ReceiptId {
+        self.order.unwrap_or(self.issue.receipt)
+    }
+
+    /// Its money goes back through the online shop.
+    pub(super) fn is_paid_online(&self) -> bool {
+        self.issue.till == SHOP || self.online_line.is_some()
     }
 
     /// Tickets with the same party were bought together.
@@ -155,6 +179,7 @@ impl Venue {
         let mut new: Vec<SoldTicket> = new.map(|(ticket, issue)| SoldTicket::new(ticket, issue)).collect();
         new.iter_mut().for_each(|sold| self.timetable.adopt_ticket(&mut sold.ticket));
         self.refund_rules().inherit_terms(&mut new, &Vec::from_iter(refunded.iter().map(|(id, _)| *id)));
+        self.tickets.keep_in_order(&mut new, &refunded, &posting.new_lines);
 
         // Refunds come first, because an exchange may sell the same seat again.
         let mut vacated = Vec::new();
@@ -281,7 +306,7 @@ impl Venue {
         let is_refunded = sold.refunded_by.is_some() || sold.refunding.is_some() || sold.excused_at.is_some();
         let bar = if is_refunded { Some(BarReason::Refunded) } else { sold.bar };
         let grant = sold.grant();
-        self.online.touch_purchase(sold.issue.receipt);
+        self.online.touch_purchase(sold.order());
         if self.usages.get(&grant.id).and_then(|usage| usage.bar) != bar {
             self.change_usage(grant, true, |usage| usage.bar = bar);
         }

@@ -1,7 +1,10 @@
 //! The tickets that have been sold, by their ids, their numbers and any of their codes.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
+
+use domain::ids::ReceiptId;
+use domain::money::Money;
 
 use super::KEPT;
 use super::sales::SoldTicket;
@@ -9,10 +12,13 @@ use crate::VenueTime;
 use crate::code::TicketGrant;
 use crate::ids::TicketId;
 use crate::reports::RefundPayout;
-use crate::shop::SHOP;
+use crate::shop::billing::TillLine;
 use crate::tables::{NamedTable, RecordTable};
 use crate::ticket::read_number;
 use crate::ticket_error::{TicketError, ensure};
+
+/// Exchanges add at most this many tickets to an order, which travels as one message. Further ones begin a new order.
+const JOINED_MAX: usize = 100;
 
 #[derive(Debug, Default)]
 pub(super) struct SoldTickets {
@@ -21,6 +27,8 @@ pub(super) struct SoldTickets {
     early_refunds: RecordTable<TicketId, RefundPayout>,
     /// This has the tickets that got new codes, by the ids in those codes.
     reissued: BTreeMap<TicketId, TicketId>,
+    /// This has the tickets that exchanges have added to each order.
+    joined: BTreeMap<ReceiptId, BTreeSet<TicketId>>,
 }
 
 impl Deref for SoldTickets {
@@ -49,7 +57,7 @@ impl SoldTickets {
     /// Refunded tickets are left out, since they are refused for that reason.
     pub(crate) fn bought_online(&self, ids: &[TicketId]) -> impl Iterator<Item = &SoldTicket> {
         let known = ids.iter().filter_map(|id| self.tickets.get(id));
-        known.filter(|sold| sold.issue.till == SHOP && sold.refunded_by.is_none())
+        known.filter(|sold| sold.is_paid_online() && sold.refunded_by.is_none())
     }
 
     /// A till of an earlier release would send the money to its terminal.
@@ -58,7 +66,48 @@ impl SoldTickets {
     }
 
     pub(super) fn insert(&mut self, id: TicketId, sold: SoldTicket) {
+        if let Some(order) = sold.order {
+            self.joined.entry(order).or_default().insert(id);
+        }
         self.tickets.insert(id, sold);
+    }
+
+    pub(super) fn joined_to(&self, order: ReceiptId) -> impl Iterator<Item = &SoldTicket> {
+        self.joined.get(&order).into_iter().flatten().filter_map(|id| self.tickets.get(id))
+    }
+
+    /// Puts the `new` tickets of an exchange into the order of the `returned` ones. What those were paid online counts
+    /// for as many new ones as it covers wholly (I-T19).
+    pub(super) fn keep_in_order(
+        &mut self,
+        new: &mut [SoldTicket],
+        returned: &[(TicketId, Money)],
+        lines: &BTreeMap<TicketId, TillLine>,
+    ) {
+        let Some(order) = returned.iter().find_map(|(id, _)| self.tickets.get(id)).map(SoldTicket::order) else {
+            return;
+        };
+        if new.is_empty() || self.joined_to(order).count() + new.len() > JOINED_MAX {
+            return;
+        }
+        let mut paid_online = Money::ZERO;
+        for (id, amount) in returned {
+            let Some(old) = self.tickets.get_mut(*id).filter(|old| old.refunded_by.is_none()) else { continue };
+            old.is_exchanged = true;
+            if old.is_paid_online() && old.order() == order {
+                paid_online += *amount;
+            }
+        }
+        let is_online_order =
+            returned.iter().any(|(id, _)| self.tickets.get(id).is_some_and(SoldTicket::is_paid_online));
+        for sold in new {
+            sold.order = Some(order);
+            let line = lines.get(&sold.ticket.grant.id).filter(|_| is_online_order && sold.issue.paid <= paid_online);
+            if let Some(line) = line {
+                paid_online -= sold.issue.paid;
+                sold.online_line = Some(Box::new(line.clone()));
+            }
+        }
     }
 
     pub(super) fn get_mut(&mut self, id: TicketId) -> Option<&mut SoldTicket> {
@@ -90,5 +139,11 @@ impl SoldTickets {
     pub(super) fn index(&mut self) {
         let reissued = self.tickets.iter().flat_map(|(id, sold)| sold.new_codes.iter().map(|code| (*code, *id)));
         self.reissued = reissued.collect();
+        self.joined.clear();
+        for (id, sold) in self.tickets.iter() {
+            if let Some(order) = sold.order {
+                self.joined.entry(order).or_default().insert(*id);
+            }
+        }
     }
 }

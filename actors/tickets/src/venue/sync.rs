@@ -61,6 +61,9 @@ impl Venue {
             TicketRequest::Excuse { ticket, by } => to_body(&self.excuse(ticket, &by, now)),
             TicketRequest::Book(request) => to_body(&self.book(request, BookingChannel::Till, now)),
             TicketRequest::Bookings(text) => to_body(&Ok::<_, TicketError>(self.bookings.find(&text))),
+            TicketRequest::Orders { text, is_for_today } => {
+                to_body(&Ok::<_, TicketError>(self.find_orders(&text, is_for_today, now)))
+            }
             TicketRequest::Receipts(attempts) => {
                 let have_all_reported = self.machines.outstanding().is_empty();
                 let batch =

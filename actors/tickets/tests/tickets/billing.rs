@@ -1,5 +1,6 @@
 //! The prices of online orders, their receipts, and their tickets at the box office.
 
+mod exchanged;
 mod unattended;
 
 use std::collections::BTreeMap;

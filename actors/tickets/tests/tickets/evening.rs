@@ -16,6 +16,7 @@ use sandbox::program::{free_port, use_earlier};
 use sandbox::terminal::{CASH, DOWN, F5, F6, F8, Terminal};
 use sandbox::{in_system, until};
 use tickets::seats::{SeatMark, SeatState};
+use tickets::ticket::TicketOrder;
 use tickets::venue::bookings::Booking;
 use tickets::venue::planning::{NewStart, SessionEdit};
 use tickets::wire::{BookingRequest, TicketRequest};
@@ -262,6 +263,21 @@ fn the_keys_reach_every_title_seat_tariff_and_reservation() {
         gate.shows("More guests who may enter: 2.").await;
         gate.press(F8).await;
         gate.shows("no longer counts").await;
+
+        house.sell(1, TicketOrder::Pass("Studio club".to_owned())).await;
+        house.agree().await;
+        let named = house.venue(|venue, _| {
+            let pass = venue.tickets().find(|sold| sold.ticket.place().is_none()).expect("the pass").ticket.grant.id;
+            venue.name_holder(pass, "Zoë Whitfield")
+        });
+        named.await.expect("it is named");
+        gate.key_in("nobody").await;
+        gate.press(F6).await;
+        gate.shows("No online order or pass for today").await;
+        gate.key_in("zoe").await;
+        gate.press(F6).await;
+        gate.shows("Zoë Whitfield: 1 × Studio club").await;
+        enter(&mut gate, "", "1-4").await;
         house.close().await;
     });
 }

@@ -136,7 +136,10 @@ pub(crate) async fn refundable(till_state: &TillState, found: &FoundReceipt) -> 
     unexplained -= withheld(found, &returns);
     unexplained += rounding_added(&returns);
     for paid in returns.iter().flat_map(|earlier| &earlier.tenders) {
-        left.deduct_refund(&paid.to_payment());
+        // The online shop pays for an exchanged ticket out of a payment that this sale does not list.
+        if !paid.proof.as_ref().is_some_and(|proof| proof.is_online()) {
+            left.deduct_refund(&paid.to_payment());
+        }
         unexplained -= paid.amount;
     }
     // A return that cannot be read now is taken to have gone back as the sale was paid.

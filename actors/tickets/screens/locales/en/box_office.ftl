@@ -30,6 +30,17 @@ no-such-seat = This hall has no seat { $name }.
 which-section = Type the section too, as in { $name }.
 many-bookings = The { $count } soonest. Search by name or number for any others.
 name-or-number = Name or number
+find-guest = Find a guest
+guests = Guests
+guest-order = { $guest }, order { $number }
+guest-admitted = admitted
+no-guest = No reservation, online order or pass has this name or number.
+no-guest-today = No online order or pass for today has this name or number.
+do-print-order = Print { $count ->
+    [one] a copy of the ticket
+   *[other] copies of all { $count } tickets
+}
+key-guest = find a guest
 find-ticket = Find a ticket
 keyed-number = Ticket number, such as 2-117
 visit-for = A seat for { $name }
@@ -50,7 +61,6 @@ mode-exit = EXIT
 
 ## Keys
 key-open = open
-key-bookings = reservations
 key-receipt = goods
 key-tickets = tickets
 key-gate = gate
@@ -99,7 +109,6 @@ tap-later = Later
 tap-passes = Passes
 tap-search = Title, name or number
 tap-open-ticket = Open the ticket
-tap-find-booking = Find reservation
 tap-no-such-show = No session fits these words.
 tap-more-sessions = There are more. Search by title or time.
 tap-begun = has begun

@@ -35,7 +35,7 @@ impl BoxOfficeSession {
     fn on_usher_tap(&mut self, host: &mut dyn ScreenHost, till: &TillView, tap: UsherTap) -> Option<PluginEffect> {
         host.close_dialogs(till);
         self.is_switched = tap == UsherTap::Till;
-        let effect = self.screen.tap_at_gate(tap)?;
+        let effect = self.screen.tap_at_gate(&self.view(), self.office.clock.now(), tap)?;
         self.carry_out(till, effect)
     }
 }
@@ -51,8 +51,11 @@ impl TouchPlugin for BoxOfficeSession {
 
     fn on_tap(&mut self, host: &mut dyn ScreenHost, till: &TillView, tap: ScreenTap) -> Option<PluginEffect> {
         let is_gate = self.is_gate(till);
-        let is_uncovered =
-            if is_gate { self.screen.is_typing } else { host.is_on_receipt(till) && !host.shows_change() };
+        let is_uncovered = if is_gate {
+            self.screen.is_typing || self.screen.is_asking()
+        } else {
+            host.is_on_receipt(till) && !host.shows_change()
+        };
         match tap {
             ScreenTap::Product(own) if is_gate => {
                 return self.on_usher_tap(host, till, serde_json::from_value(own).ok()?);

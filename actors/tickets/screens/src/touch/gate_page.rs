@@ -32,6 +32,7 @@ impl BoxOfficePages<'_> {
     pub(crate) fn gate_places(&self) -> Vec<TouchButton> {
         vec![
             self.button("tap-gate", UsherTap::Gate).icon("scan").class("").current_if(true),
+            self.button("find-guest", UsherTap::FindGuest).icon("search").class("").disabled_if(!self.view.is_online),
             self.button("tap-till", UsherTap::Till).icon("basket").class(""),
         ]
     }
@@ -65,8 +66,9 @@ impl BoxOfficePages<'_> {
             side: html(&GateSide { title: &title, directions }),
             side_label: title,
             footer: html(&self.gate_steps()),
+            cover: self.cover(),
+            message: screen.message.clone(),
             needs_no_operator: true,
-            ..PluginPage::default()
         }
     }
 

@@ -102,7 +102,7 @@ impl BoxOfficePages<'_> {
 
     fn search_buttons(&self) -> Vec<TouchButton> {
         let typed = self.screen.entry.as_str().trim();
-        let label = if is_ticket_number(typed) { "tap-open-ticket" } else { "tap-find-booking" };
+        let label = if is_ticket_number(typed) { "tap-open-ticket" } else { "find-guest" };
         vec![
             self.button(label, BoxOfficeTap::LookUp).class("btn").disabled_if(typed.is_empty()),
             self.button("tap-back", BoxOfficeTap::CloseSearch).icon("close").only_icon(),

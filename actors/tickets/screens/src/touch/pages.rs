@@ -8,7 +8,7 @@ use tickets::ticket_replica::ReplicaView;
 use tui::touch::{KeyboardKind, PluginCover, PluginDialog, PluginPage, TouchButton};
 use web::texts::Localizer;
 
-use super::{BoxOfficeTap, cashier_action, own_tap};
+use super::{BoxOfficeTap, UsherTap, cashier_action, own_tap};
 use crate::dialogs::{BoxOfficeDialog, BoxOfficeQuestion};
 use crate::{AfterSeats, BoxOffice};
 
@@ -60,21 +60,30 @@ impl BoxOfficePages<'_> {
         }
     }
 
-    fn cover(&self) -> Option<PluginCover> {
+    pub(super) fn cover(&self) -> Option<PluginCover> {
         let dialog = self.screen.dialog.as_ref()?;
+        let is_at_gate = match dialog {
+            BoxOfficeDialog::Found(list) => list.is_at_gate(),
+            dialog => matches!(dialog, BoxOfficeDialog::Question(BoxOfficeQuestion::GuestAtGate, _)),
+        };
+        let button = |key, at_gate: UsherTap, at_till: BoxOfficeTap| {
+            if is_at_gate { self.button(key, at_gate) } else { self.button(key, at_till) }
+        };
         let mut sheet = PluginDialog {
             dialog: self.screen.dialog_model(self.view, self.now, dialog),
             suggestions: Vec::new(),
             keyboard: None,
-            buttons: vec![self.button("tap-back", BoxOfficeTap::Tickets)],
+            buttons: vec![button("tap-back", UsherTap::Gate, BoxOfficeTap::Tickets)],
         };
         match dialog {
             BoxOfficeDialog::WholeHall => return Some(PluginCover::Markup(self.whole_hall(self.screen.hall()?))),
-            BoxOfficeDialog::Bookings(_) => {
-                sheet.buttons.push(self.button("tap-find", BoxOfficeTap::FindBooking).icon("search"))
+            BoxOfficeDialog::Found(_) => {
+                sheet.buttons.push(button("tap-find", UsherTap::FindGuest, BoxOfficeTap::FindBooking).icon("search"))
             }
             BoxOfficeDialog::Question(question, line) => {
-                sheet.buttons.push(self.button("tap-ok", BoxOfficeTap::Confirm).dark().disabled_if(line.is_empty()));
+                sheet.buttons.push(
+                    button("tap-ok", UsherTap::Confirm, BoxOfficeTap::Confirm).dark().disabled_if(line.is_empty()),
+                );
                 sheet.keyboard = Some(match question {
                     BoxOfficeQuestion::Count { .. } => KeyboardKind::Number,
                     BoxOfficeQuestion::TicketNumber => KeyboardKind::Code,
@@ -82,6 +91,7 @@ impl BoxOfficePages<'_> {
                 });
                 if matches!(question, BoxOfficeQuestion::TicketNumber) {
                     sheet.suggestions = vec![
+                        self.button("find-guest", BoxOfficeTap::FindBooking),
                         self.button("tap-reprint-last", BoxOfficeTap::ReprintLast),
                         TouchButton::new(self.l10n.tr("tap-other-returns"), &cashier_action("return")),
                     ];

@@ -11,8 +11,8 @@ use super::payments::SLOW_POLL_INTERVAL;
 use super::require;
 use crate::VenueTime;
 use crate::shop::purchase::{
-    Purchase, PurchaseLetter, PurchaseRefund, PurchaseStatus, PurchaseTrouble, RefundBasis, RefundStatus, RefundWish,
-    TicketStanding, TicketValidity,
+    Purchase, PurchaseLetter, PurchaseRefund, PurchaseStatus, PurchaseTrouble, PurchasedTicket, RefundBasis,
+    RefundStatus, RefundWish, TicketStanding, TicketValidity,
 };
 use crate::shop::refusal::ShopRefusal;
 use crate::shop::wire::VenueVerdict;
@@ -24,6 +24,22 @@ impl Purchase {
     fn tickets_where(&self, is_wanted: impl Fn(TicketValidity) -> bool) -> BTreeSet<usize> {
         let issued = self.tickets.iter().enumerate().filter(|(_, bought)| bought.issue.is_some());
         issued.filter(|(_, bought)| is_wanted(bought.standing.validity)).map(|(index, _)| index).collect()
+    }
+
+    /// A return has one sale, so this keeps those of `tickets` that were paid online and issued with the first such one.
+    fn of_one_sale(&self, mut tickets: BTreeSet<usize>) -> BTreeSet<usize> {
+        tickets.retain(|index| self.tickets[*index].is_paid_online());
+        let sale = |index: &usize| self.tickets[*index].issue.as_ref().map(|issue| issue.receipt);
+        let first = tickets.first().and_then(sale);
+        tickets.retain(|index| sale(index) == first);
+        tickets
+    }
+
+    /// Tells whether the provider's own pages or a dispute have taken all that was left of the payment.
+    fn is_taken_back(&self) -> bool {
+        let credit = self.unused_outside();
+        let refunded = self.paid_refunds().map(|refund| refund.amount).sum::<Money>() + credit;
+        credit.is_positive() && self.payment.as_ref().is_some_and(|payment| refunded >= payment.amount)
     }
 
     pub fn paid_refunds(&self) -> impl Iterator<Item = &PurchaseRefund> {
@@ -46,6 +62,11 @@ impl Purchase {
             _ => false,
         };
         require(is_refundable, ShopRefusal::NothingToRefund)?;
+        if self.status == PurchaseStatus::Issued {
+            let is_paid_online = wish.tickets.iter().all(|index| self.tickets[*index].is_paid_online());
+            require(is_paid_online, ShopRefusal::PaidAtBoxOffice)?;
+            require(self.of_one_sale(wish.tickets.clone()) == wish.tickets, ShopRefusal::SeveralSales)?;
+        }
         // Otherwise a buyer could give back one ticket of "2 for 1", and keep the other at half its price.
         let is_from_buyer = wish.by.is_empty() && !wish.is_by_shop();
         if is_from_buyer && self.bill.as_ref().is_some_and(|bill| bill.discount().is_positive()) {
@@ -88,7 +109,9 @@ impl Purchase {
 
     /// The shop tries once for the same tickets. If that comes to nothing, people are told.
     fn refund_what_is_owed(&mut self, now: VenueTime) {
-        let owed = self.tickets_where(TicketValidity::is_owed);
+        let is_taken_back = self.is_taken_back();
+        let owed = self.tickets_where(|validity| validity.is_owed() || (is_taken_back && !validity.is_refunded()));
+        let owed = self.of_one_sale(owed);
         let is_same = |refund: &PurchaseRefund| refund.wish.basis == RefundBasis::Full && refund.wish.tickets == owed;
         if !owed.is_empty() && !self.refunds.last().is_some_and(is_same) {
             self.refund_in_full(owed, now);
@@ -119,7 +142,12 @@ impl Purchase {
         self.refund_what_is_owed(now);
     }
 
-    pub(super) fn take_standings(&mut self, standings: Vec<TicketStanding>, now: VenueTime) {
+    pub(super) fn take_standings(
+        &mut self,
+        standings: Vec<TicketStanding>,
+        joined: Vec<PurchasedTicket>,
+        now: VenueTime,
+    ) {
         let had_unmet_refund = self.has_unmet_refund();
         let mut letter = None;
         let mut is_changed = false;
@@ -136,6 +164,18 @@ impl Purchase {
             } else if is_other && bought.code().is_some() {
                 letter.get_or_insert(PurchaseLetter::Changed);
             }
+        }
+        for new in joined {
+            if self.tickets.iter().any(|known| known.ticket.grant.id == new.ticket.grant.id) {
+                continue;
+            }
+            if new.standing.validity.is_owed() {
+                letter = Some(PurchaseLetter::Cancelled);
+            } else if new.code().is_some() {
+                letter.get_or_insert(PurchaseLetter::Exchanged);
+            }
+            self.tickets.push(new);
+            is_changed = true;
         }
         if had_unmet_refund && !self.has_unmet_refund() {
             self.trouble.take_if(|trouble| {
@@ -189,9 +229,8 @@ impl Purchase {
         if has_grown && self.unused_outside().is_positive() {
             self.trouble = self.outside_trouble();
             self.tell_venue();
-            let refunded = self.paid_refunds().map(|refund| refund.amount).sum::<Money>() + self.unused_outside();
-            if self.payment.as_ref().is_some_and(|payment| refunded >= payment.amount) {
-                self.refund_in_full(self.tickets_where(|validity| !validity.is_refunded()), now);
+            if self.is_taken_back() {
+                self.refund_in_full(self.of_one_sale(self.tickets_where(|validity| !validity.is_refunded())), now);
             }
         }
     }

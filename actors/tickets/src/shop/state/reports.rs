@@ -67,9 +67,10 @@ impl ShopLedger {
             state.take_answer(purchase, answer, now);
             purchase.progress.revision += 1;
         }
+        let mut joined = report.joined;
         for (id, standings) in report.standings {
             let Some(purchase) = self.purchases.get_mut(&id) else { continue };
-            purchase.take_standings(standings, now);
+            purchase.take_standings(standings, joined.remove(&id).unwrap_or_default(), now);
             purchase.progress.revision += 1;
         }
         for &id in &report.void_holds {

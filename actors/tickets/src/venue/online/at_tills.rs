@@ -11,9 +11,7 @@ impl Venue {
         let is_taken_back = |purchase: &Purchase| {
             purchase.unused_outside().is_positive() || purchase.trouble == Some(PurchaseTrouble::Disputed)
         };
-        let orders =
-            self.tickets.bought_online(ids).filter_map(|sold| self.online.line.purchase_ids.get(&sold.issue.receipt));
-        let mut purchases = orders.filter_map(|id| self.online.purchases.get(id));
+        let mut purchases = self.tickets.bought_online(ids).filter_map(|sold| self.online.purchase_of(sold));
         ensure(!purchases.any(is_taken_back), TicketError::PaymentTakenBack)
     }
 

@@ -1,9 +1,5 @@
 //! The venue's copies of issued purchases: their sales and refunds, and what has become of their tickets.
 
-use std::collections::BTreeMap;
-
-use uuid::Uuid;
-
 use crate::VenueTime;
 use crate::admission::BarReason;
 use crate::ids::TicketId;
@@ -11,11 +7,12 @@ use crate::reports::RefundPayout;
 use crate::shop::SHOP;
 use crate::shop::billing::BilledTicket;
 use crate::shop::purchase::{
-    Purchase, PurchaseRefund, PurchasedTicket, RefundBasis, RefundStatus, RefundedTicket, TicketStanding,
+    Purchase, PurchaseRefund, PurchasedTicket, RefundBasis, RefundStatus, RefundedTicket, TicketOrigin, TicketStanding,
     TicketValidity,
 };
-use crate::shop::wire::VenueVerdict;
+use crate::shop::wire::{VenueShopReport, VenueVerdict};
 use crate::ticket_error::TicketError;
+use crate::venue::sales::SoldTicket;
 use crate::venue::{KEPT, Venue, till_label};
 use crate::wire::{ReceiptNeeds, RefundPosting, RefundShare};
 
@@ -45,9 +42,10 @@ impl Venue {
         }
         if before.is_none() {
             let sold =
-                purchase.tickets.iter().filter_map(|bought| Some((bought.ticket.clone(), bought.issue.clone()?)));
+                purchase.bought_online().filter_map(|bought| Some((bought.ticket.clone(), bought.issue.clone()?)));
             self.end(SHOP, id, sold.collect(), Vec::new(), RefundPosting::default(), now);
             self.online.holds.remove(id);
+            self.rejoin_exchanged(&purchase);
         }
 
         let mut verdict = Some(VenueVerdict::Noted);
@@ -71,6 +69,17 @@ impl Venue {
             self.online.purchases.insert(id, purchase);
         }
         verdict
+    }
+
+    /// After a restore a till may report an exchange before the shop has reported the tickets that came back in it.
+    fn rejoin_exchanged(&mut self, purchase: &Purchase) {
+        for bought in purchase.tickets.iter().filter(|bought| bought.origin != TicketOrigin::Shop) {
+            let id = bought.ticket.grant.id;
+            let Some(sold) = self.tickets.get(&id).filter(|sold| sold.order.is_none()) else { continue };
+            let online_line = bought.till_line().cloned().map(Box::new);
+            let joined = SoldTicket { order: Some(purchase.receipt), online_line, ..sold.clone() };
+            self.tickets.insert(id, joined);
+        }
     }
 
     /// The venue has forgotten the tickets, so the shop's copy alone says which of them can still come back.
@@ -98,9 +107,9 @@ impl Venue {
 
     fn log_old_refund(&mut self, purchase: &Purchase, refund: &PurchaseRefund, now: VenueTime) {
         for line in &refund.lines {
-            let Some((bought, bill)) = purchase.tickets.get(line.index).zip(purchase.bill.as_ref()) else { continue };
+            let Some(bought) = purchase.tickets.get(line.index) else { continue };
             let Some(issue) = &bought.issue else { continue };
-            let BilledTicket { paid, tax } = bill.refund(line.index, line.share);
+            let BilledTicket { paid, tax } = purchase.refund_of(line);
             let payout = RefundPayout { till: SHOP, amount: paid, tax: Some(tax), at: now, business_day: None };
             let ticket = bought.current();
             self.log.refund(ticket, issue, self.timetable.setup().show(&ticket.title), payout, None);
@@ -145,11 +154,10 @@ impl Venue {
     }
 
     fn post_refund(&mut self, purchase: &Purchase, refund: &PurchaseRefund, now: VenueTime) {
-        let Some(bill) = &purchase.bill else { return };
         let mut posting = RefundPosting::default();
         let mut refunded = Vec::new();
         for (id, line) in refunded_ids(purchase, refund).into_iter().zip(&refund.lines) {
-            let billed = bill.refund(line.index, line.share);
+            let billed = purchase.refund_of(line);
             posting.taxes.insert(id, billed.tax);
             refunded.push((id, billed.paid));
         }
@@ -165,20 +173,43 @@ impl Venue {
     }
 
     /// A purchase stays a suspect until the shop has sent a copy that agrees.
-    pub(super) fn changed_standings(&mut self) -> BTreeMap<Uuid, Vec<TicketStanding>> {
-        let mut changed = BTreeMap::new();
-        while changed.len() < STANDINGS_AT_ONCE_MAX
+    pub(super) fn report_changed_tickets(&mut self, report: &mut VenueShopReport) {
+        while report.standings.len() < STANDINGS_AT_ONCE_MAX
             && let Some(id) = self.online.line.suspects.pop_first()
         {
             let Some(purchase) = self.online.purchases.get(&id) else { continue };
             let standings: Vec<TicketStanding> =
                 purchase.tickets.iter().map(|bought| self.standing_of(bought)).collect();
-            if standings.iter().ne(purchase.tickets.iter().map(|bought| &bought.standing)) {
-                changed.insert(id, standings);
+            let joined = self.newly_joined(purchase);
+            let has_joined = !joined.is_empty();
+            if has_joined || standings.iter().ne(purchase.tickets.iter().map(|bought| &bought.standing)) {
+                report.standings.insert(id, standings);
+            }
+            // The tickets of one exchange may be large enough to fill the report.
+            if has_joined {
+                report.joined.insert(id, joined);
+                break;
             }
         }
-        self.online.line.suspects.extend(changed.keys());
-        changed
+        self.online.line.suspects.extend(report.standings.keys());
+    }
+
+    /// Lists the tickets that exchanges have added to an order, and that its copy lacks.
+    fn newly_joined(&self, purchase: &Purchase) -> Vec<PurchasedTicket> {
+        let is_new =
+            |sold: &&SoldTicket| purchase.tickets.iter().all(|known| known.ticket.grant.id != sold.ticket.grant.id);
+        let mut new = Vec::from_iter(self.tickets.joined_to(purchase.receipt).filter(is_new));
+        new.sort_by_key(|sold| (sold.issue.at, sold.issue.number));
+        let purchased = |sold: &SoldTicket| {
+            let origin = sold.online_line.clone().map_or(TicketOrigin::BoxOffice, TicketOrigin::Exchange);
+            let issued = PurchasedTicket {
+                issue: Some(sold.issue.clone()),
+                origin,
+                ..PurchasedTicket::new(sold.ticket.clone())
+            };
+            PurchasedTicket { standing: self.standing_of(&issued), ..issued }
+        };
+        new.into_iter().map(purchased).collect()
     }
 
     fn standing_of(&self, bought: &PurchasedTicket) -> TicketStanding {
@@ -200,6 +231,7 @@ impl Venue {
             changed: (ticket != bought.ticket).then(|| Box::new(ticket)),
             new_code: sold.new_codes.last().map(|_| sold.issue.code.clone()),
             is_used: !self.scans(bought.ticket.grant.id).is_empty(),
+            is_exchanged: sold.is_exchanged,
         }
     }
 }

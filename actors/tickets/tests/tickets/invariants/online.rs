@@ -5,6 +5,7 @@ use devices::checkout::{HostedCheckout, OnlinePayment, ProviderRefund, ProviderR
 use messages::codec::to_body;
 use serde_json::json;
 use tickets::shop::SHOP;
+use tickets::shop::billing::TillLine;
 use tickets::shop::mirror::VenueMirror;
 use tickets::shop::purchase::{NewPurchase, Purchase, PurchaseStatus, RefundBasis, RefundWish, SeatWish};
 use tickets::shop::state::{PurchaseEvent, ShopLedger, ShopState};
@@ -35,6 +36,8 @@ struct OnlineWorld {
     office_trail: Vec<Purchase>,
     venue_backup: Disk,
     venue_restores: u64,
+    /// Exchanges have added these tickets to the orders that those receipts began.
+    orders: BTreeMap<TicketId, ReceiptId>,
     /// This counts what has happened, so that the test cannot pass by doing nothing.
     seen: BTreeMap<&'static str, u32>,
 }
@@ -56,6 +59,7 @@ impl OnlineWorld {
             office_trail: Vec::new(),
             venue_backup: Disk::new(),
             venue_restores: 0,
+            orders: BTreeMap::new(),
             seen: BTreeMap::new(),
         };
         online.settle();
@@ -173,12 +177,56 @@ impl OnlineWorld {
 
     fn ask_refund(&mut self) {
         let Some(id) = self.charges.keys().copied().choose(&mut self.world.random) else { return };
-        let tickets = [self.world.random.random_range(0..2)].into();
+        let tickets = [self.world.random.random_range(0..3)].into();
         let basis = RefundBasis::Terms { least: Money::ZERO };
         self.apply(
             id,
             PurchaseEvent::RefundAsked(RefundWish { id: Uuid::now_v7(), tickets, basis, by: String::new() }),
         );
+    }
+
+    fn order_of(&self, paper: &PendingPrint) -> ReceiptId {
+        self.orders.get(&paper.ticket.grant.id).copied().unwrap_or(paper.issue.receipt)
+    }
+
+    /// A till gives another seat for one that was paid online, at the same price.
+    fn exchange(&mut self, till: u32) {
+        let is_online =
+            |paper: &PendingPrint| paper.issue.till == SHOP || self.orders.contains_key(&paper.ticket.grant.id);
+        let Some(old) = self.world.any_ticket(|held| !held.is_refunded && is_online(&held.paper)) else { return };
+        let order = self.order_of(&self.world.tickets[&old].paper);
+        let world = &mut self.world;
+        let paid = world.tickets[&old].paper.issue.paid;
+        let receipt = ReceiptId(Uuid::from_u128(world.random.random()));
+        let now = world.now;
+        let wish = seats(SESSION, [world.random.random_range(0..SEATS)]);
+        let Ok(mut added) = world.counter(till).price(receipt, &wish, now) else { return };
+        let new = world.random.random();
+        added[0].grant.id = new;
+
+        let exchanged = ReceiptTickets { exchanged: [old].into(), ..ReceiptTickets::default() };
+        let paying =
+            ReceiptTickets { kept: [new].into(), refunds: [(old, paid)].into(), is_paying: true, ..exchanged.clone() };
+        let quote = TicketRequest::Return { tickets: vec![old], is_exchange: true };
+        let is_granted = world.ask::<Vec<tickets::wire::RefundShare>>(till, quote).is_ok()
+            && world.want(till, receipt, ReceiptTickets { added, ..exchanged })
+            && world.want(till, receipt, paying);
+        if !is_granted {
+            return world.counter(till).end(TillId(till), receipt, ReceiptEnding::Cancelled, now);
+        }
+
+        let sale = harness::receipt::bread_sale("S1", 1, now, &paid.to_string());
+        let lines = [(new, TillLine::of(&sale, &sale.lines[0]).expect("it has no points"))].into();
+        let amounts = TicketAmounts { lines, ..closed([(new, paid)].into()) };
+        world.counter(till).end(TillId(till), receipt, ReceiptEnding::Sale(amounts), now);
+        let held = world.tickets.get_mut(&old).expect("sold");
+        assert!(!held.is_refunded && held.entries == 0, "I-T9");
+        held.is_refunded = true;
+        let paper = world.counter(till).view().paper.expect("the new ticket");
+        world.counter(till).printed();
+        world.hand_out(paper);
+        self.orders.insert(new, order);
+        self.count("exchanges");
     }
 
     /// Ends holds and pays refunds. The provider's answer may be lost.
@@ -270,6 +318,7 @@ impl OnlineWorld {
                 _ => {}
             },
             39..52 => self.sync(),
+            52..55 => self.exchange(till),
             _ => world.background(),
         }
     }
@@ -291,7 +340,9 @@ impl OnlineWorld {
         for (id, Charge { payment, refunds }) in &self.charges {
             let receipt = self.ledger.purchases[id].receipt;
             let live =
-                self.world.tickets.values().filter(|held| held.paper.issue.receipt == receipt && !held.is_refunded);
+                self.world.tickets.values().filter(|held| self.order_of(&held.paper) == receipt && !held.is_refunded);
+            let with_code = self.ledger.purchases[id].tickets.iter().filter(|bought| bought.code().is_some());
+            assert_eq!(with_code.count(), live.clone().count(), "I-T19: {:?}", self.ledger.purchases[id]);
             let kept = payment.amount - refunds.iter().map(|refund| refund.amount).sum();
             assert_eq!(kept, live.map(|held| held.paper.issue.paid).sum(), "I-T16: {:?}", self.ledger.purchases[id]);
         }
@@ -320,7 +371,7 @@ fn a_late_report_from_before_the_venues_restart_does_not_bring_back_the_old_hall
 
 #[test]
 #[ignore = "slow"]
-fn invariant_it16_to_it18_and_the_others_hold_with_online_payments_schedule_edits_and_restores() {
+fn invariant_it16_to_it19_and_the_others_hold_with_online_payments_schedule_edits_and_restores() {
     let mut seen = BTreeMap::new();
     for seed in (effort::first_seed()..).take(effort::setting("OPENSTORE_TEST_SEEDS").unwrap_or(effort::share(8, 500)))
     {
@@ -331,5 +382,5 @@ fn invariant_it16_to_it18_and_the_others_hold_with_online_payments_schedule_edit
         seen = online.seen;
     }
     eprintln!("{seen:?}");
-    assert!(seen.len() == 9 && seen.values().all(|count| *count >= 2), "too little has happened: {seen:?}");
+    assert!(seen.len() == 10 && seen.values().all(|count| *count >= 2), "too little has happened: {seen:?}");
 }

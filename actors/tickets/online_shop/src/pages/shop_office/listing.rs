@@ -72,8 +72,8 @@ impl PurchaseStage {
         match purchase.status {
             _ if purchase.refunds.iter().any(PurchaseRefund::is_under_way) => PurchaseStage::Refunding,
             PurchaseStatus::Requested | PurchaseStatus::Held => PurchaseStage::Awaiting,
-            PurchaseStatus::Issued if purchase.tickets.iter().all(is_refunded) => PurchaseStage::Refunded,
-            PurchaseStatus::Issued if purchase.tickets.iter().any(is_refunded) => PurchaseStage::PartlyRefunded,
+            PurchaseStatus::Issued if purchase.present_tickets().all(is_refunded) => PurchaseStage::Refunded,
+            PurchaseStatus::Issued if purchase.present_tickets().any(is_refunded) => PurchaseStage::PartlyRefunded,
             PurchaseStatus::Issued => PurchaseStage::Issued,
             PurchaseStatus::Ended(_) if purchase.payment.is_none() => PurchaseStage::Lapsed,
             PurchaseStatus::Ended(_) if purchase.paid_refunds().next().is_some() => PurchaseStage::Refunded,
@@ -113,7 +113,7 @@ pub(super) struct PurchaseSummary {
 
 impl PurchaseSummary {
     pub(super) fn of(purchase: &Purchase) -> PurchaseSummary {
-        let ticket = purchase.tickets.first().map(PurchasedTicket::current);
+        let ticket = purchase.leading_ticket();
         let refunded_here: Money = purchase.paid_refunds().map(|refund| refund.amount - refund.paid_outside).sum();
         PurchaseSummary {
             store: purchase.store.clone(),
@@ -123,10 +123,10 @@ impl PurchaseSummary {
             trouble: purchase.trouble.as_ref().map(word_of),
             name: purchase.buyer.name.clone(),
             email: purchase.buyer.email.clone(),
-            session: purchase.wish.session,
+            session: purchase.session(),
             show: ticket.map(|ticket| ticket.title.clone()).unwrap_or_default(),
             starts: ticket.map(|ticket| ticket.starts),
-            ticket_count: purchase.tickets.len(),
+            ticket_count: purchase.present_tickets().count(),
             promo_code: purchase.promo_code.clone(),
             discount: purchase.bill.as_ref().map_or(Money::ZERO, PurchaseBill::discount),
             paid: purchase.payment.as_ref().map_or(Money::ZERO, |payment| payment.amount),

@@ -9,7 +9,8 @@ use domain::word::word_of;
 use serde::Deserialize;
 use tickets::rights::{ServeOnlineBuyers, ViewOnlineSales};
 use tickets::shop::purchase::{
-    Purchase, PurchaseEnding, PurchaseRefund, PurchaseStatus, PurchaseTrouble, RefundBasis, RefundStatus, RefundWish,
+    Purchase, PurchaseEnding, PurchaseRefund, PurchaseStatus, PurchaseTrouble, PurchasedTicket, RefundBasis,
+    RefundStatus, RefundWish,
 };
 use uuid::Uuid;
 use web::address::with_query;
@@ -100,7 +101,7 @@ impl OrderSheet<'_> {
             _ => String::new(),
         };
         let promotions = purchase.bill.as_ref().map(|bill| bill.promotion_names().join(", ")).unwrap_or_default();
-        let hall = purchase.tickets.first().map_or("", |bought| &bought.current().hall);
+        let hall = purchase.leading_ticket().map_or("", |ticket| &ticket.hall);
         let is_held = purchase.status == PurchaseStatus::Held;
         let facts = [
             ("office-state", dotted(&[&summary.stage_text(l10n), &ending])),
@@ -134,11 +135,20 @@ impl OrderSheet<'_> {
     fn tickets(&self) -> Section {
         let OrderSheet { page, purchase, summary } = self;
         let l10n = &page.l10n;
+        let has_one_session = purchase.tickets.iter().all(|bought| bought.ticket.grant.session == summary.session);
+        let seat_name = |bought: &&PurchasedTicket| {
+            if has_one_session { bought.current().seat_and_tariff() } else { bought.current().name(l10n) }
+        };
         let table = TableOf::new(l10n.tr("column-tickets"), &purchase.tickets)
-            .text(l10n.tr("column-seat"), |bought| bought.current().seat_and_tariff())
+            .text(l10n.tr("column-seat"), seat_name)
             .text(l10n.tr("column-number"), |bought| ticket_number(bought).unwrap_or_default())
             .text(l10n.tr("office-state"), |bought| match bought.issue {
                 Some(_) if bought.standing.is_used && bought.code().is_some() => l10n.tr("office-ticket-used"),
+                Some(_) if bought.standing.is_exchanged => l10n.tr("office-ticket-exchanged"),
+                Some(_) if !bought.is_paid_online() && !bought.standing.validity.is_refunded() => {
+                    let validity = variant_text(l10n, "ticket", word_of(&bought.standing.validity));
+                    dotted(&[&validity, &l10n.tr("office-ticket-box-office")])
+                }
                 Some(_) => variant_text(l10n, "ticket", word_of(&bought.standing.validity)),
                 None => l10n.tr("office-ticket-unissued"),
             })
@@ -148,11 +158,14 @@ impl OrderSheet<'_> {
         let mut section = Section::of(table.or(l10n.tr("office-no-tickets")));
 
         if matches!(summary.stage, PurchaseStage::Issued | PurchaseStage::PartlyRefunded) {
-            let kept =
-                purchase.tickets.iter().enumerate().filter(|(_, bought)| !bought.standing.validity.is_refunded());
+            let kept = purchase
+                .tickets
+                .iter()
+                .enumerate()
+                .filter(|(_, bought)| bought.is_paid_online() && !bought.standing.validity.is_refunded());
             let choices = kept.map(|(index, bought)| {
                 let number = ticket_number(bought).unwrap_or_default();
-                choice(index.to_string(), dotted(&[&bought.current().seat_and_tariff(), &number]))
+                choice(index.to_string(), dotted(&[&seat_name(&bought), &number]))
             });
             let buttons = vec![
                 button("terms", l10n.tr("office-refund-terms")).asks(l10n.tr("office-refund-terms-sure")),

@@ -240,7 +240,8 @@ impl PurchaseTemplate<'_> {
     }
 
     fn is_returnable(&self, index: &usize) -> bool {
-        admitting_code(self.purchase, *index).is_some() && !self.purchase.tickets[*index].standing.is_used
+        let bought = &self.purchase.tickets[*index];
+        admitting_code(self.purchase, *index).is_some() && !bought.standing.is_used && bought.is_paid_online()
     }
 
     fn may_refund(&self) -> bool {
@@ -251,13 +252,14 @@ impl PurchaseTemplate<'_> {
     fn issued_tickets(&self) -> Vec<ShownTicket<'_>> {
         let mut shown = Vec::new();
         for (index, bought) in self.purchase.tickets.iter().enumerate() {
-            let Some(issue) = &bought.issue else { continue };
+            let Some(issue) = bought.issue.as_ref().filter(|_| !bought.standing.is_exchanged) else { continue };
             let number = format!("{} {}", self.tr("ticket"), issue.full_number());
             let code = admitting_code(self.purchase, index);
             let remark = match bought.standing.validity {
                 TicketValidity::Valid if code.is_none() => Some(self.tr("buy-ticket-being-refunded")),
                 TicketValidity::Valid if bought.standing.is_used => Some(self.tr("buy-ticket-used")),
                 TicketValidity::Valid => bought.standing.new_code.as_ref().map(|_| self.tr("buy-ticket-replaced")),
+                owed if owed.is_owed() && !bought.is_paid_online() => Some(self.tr("buy-owed-at-box-office")),
                 other => Some(self.tr(&format!("buy-ticket-{}", word_of(&other).replace('_', "-")))),
             };
             let picture = code.and_then(|code| QrGrid::of_signed(code)?.picture(number.clone()));
