@@ -418,6 +418,7 @@ refusal-shift-expired = the shift is older than 24 hours: close it (F9, 4)
 refusal-amount-not-positive = an amount above zero is needed
 refusal-amount-negative = an amount of zero or more is needed
 refusal-amount-too-large = the amount is too large
+refusal-cash-not-counted = count the cash too, and key 0 if the drawer is empty
 refusal-float-over-count = the float is more than was counted
 refusal-not-enough-cash = not enough cash in the drawer
 refusal-no-receipt = no receipt is open

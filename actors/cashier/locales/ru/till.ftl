@@ -428,6 +428,7 @@ refusal-shift-expired = смена больше 24 часов: закройте 
 refusal-amount-not-positive = нужна сумма больше нуля
 refusal-amount-negative = сумма не может быть меньше нуля
 refusal-amount-too-large = слишком большая сумма
+refusal-cash-not-counted = пересчитайте и наличные; если ящик пуст, введите 0
 refusal-float-over-count = размен больше, чем насчитано
 refusal-not-enough-cash = в ящике нет столько наличных
 refusal-no-receipt = нет открытого чека

@@ -455,6 +455,7 @@ refusal-shift-expired = зміні понад 24 години: закрийте 
 refusal-amount-not-positive = потрібна сума, більша за нуль
 refusal-amount-negative = сума не може бути меншою за нуль
 refusal-amount-too-large = завелика сума
+refusal-cash-not-counted = перерахуйте й готівку; якщо скринька порожня, введіть 0
 refusal-float-over-count = розмін більший, ніж нараховано
 refusal-not-enough-cash = у скриньці немає стільки готівки
 refusal-no-receipt = немає відкритого чека

@@ -144,7 +144,9 @@ impl Screen {
     fn send_count(&mut self) -> Option<ScreenEffect> {
         let ScreenPage::Count(count) = &mut self.overlay.page else { return None };
         if count.sum.is_empty() && !count.by_pieces() {
-            return Some(ScreenEffect::Bell);
+            let has_cards = count.card_total().is_some();
+            count.at = 0;
+            return if has_cards { self.overlay.refuse("cash_not_counted", None) } else { Some(ScreenEffect::Bell) };
         }
         let Some(counted) = count.counted() else {
             count.sum.clear();

@@ -107,6 +107,13 @@ async fn the_total_of_the_cards_is_negative_after_more_refunds_than_payments() {
 }
 
 #[tokio::test]
+async fn a_count_of_only_the_cards_asks_for_the_cash() {
+    let mut view = empty();
+    view.counter.has_card_terminal = false;
+    assert_eq!(Fingers::on(view).refused("<F9>4<End>2.49<F2>").await, ["cash_not_counted"]);
+}
+
+#[tokio::test]
 async fn a_new_line_ends_the_selection() {
     for keys in ["12<Enter>", "<F6>", "12/", ""] {
         let mut fingers = Fingers::on(sale());
