@@ -38,6 +38,8 @@ const SHELF_DETAILS: Range<f32> = 0.62..0.755;
 const SHELF_BARS: Range<f32> = 0.77..1.0;
 /// The note of a deposit has this share of the width, before the price.
 const DEPOSIT_WIDTH: f32 = 0.26;
+/// Its words take this share of that, and leave a gap.
+const DEPOSIT_TEXT_WIDTH: f32 = 0.85;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(inline)]
@@ -166,7 +168,7 @@ impl ShelfAreas {
         let deposit_width = if content.deposit.is_empty() { 0.0 } else { band.width * DEPOSIT_WIDTH };
         ShelfAreas {
             name: body.band(SHELF_NAME, Align::Left),
-            deposit: Area { width: deposit_width, ..band }.band(0.2..0.85, Align::Left),
+            deposit: Area { width: deposit_width * DEPOSIT_TEXT_WIDTH, ..band }.band(0.2..0.85, Align::Left),
             price: Area { left: band.left + deposit_width, width: band.width - deposit_width, ..band },
             details: body.band(SHELF_DETAILS, Align::Right),
         }

@@ -13,7 +13,7 @@ pub struct OfficeSheet {
     pub grid: SheetGrid,
 }
 
-pub const SHEETS: [OfficeSheet; 3] = [
+pub const SHEETS: [OfficeSheet; 4] = [
     OfficeSheet {
         id: "sheet:L7160",
         product: "A4, L7160",
@@ -34,6 +34,18 @@ pub const SHEETS: [OfficeSheet; 3] = [
             width_mm: 66.675,
             height_mm: 25.4,
             gap_mm: 3.175,
+        },
+    },
+    OfficeSheet {
+        id: "sheet:5163",
+        product: "Letter, 5163",
+        grid: SheetGrid {
+            paper: PaperSize::Letter,
+            columns: 2,
+            rows: 5,
+            width_mm: 101.6,
+            height_mm: 50.8,
+            gap_mm: 4.7625,
         },
     },
 ];

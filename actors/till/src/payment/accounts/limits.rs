@@ -41,7 +41,8 @@ pub(crate) async fn check_cashier_limits_of(
 
     let day = till_state.business_day()?;
     let loyalty = till_state.section::<Loyalty>();
-    let mut so_far = till_state.status().credited_on(day, operator);
+    let before = till_state.status().credited_on(day, operator);
+    let mut so_far = before;
     let mut reached = None;
     for operation in credits {
         reached = reached.or(limits::within(&loyalty.cashier, &so_far, operation).err());
@@ -51,5 +52,6 @@ pub(crate) async fn check_cashier_limits_of(
     let Some(reached) = reached else { return Ok(TillChanges::default()) };
     tracing::info!(till = %till_state.settings.till, %operator, %reached, "a daily limit on account credits is exceeded");
     let limits::SoFar { put_back, gift_load, operations } = so_far;
-    till_state.permit(RightRequest::Given { put_back, gift_load, operations }).await
+    let at_stake = put_back + gift_load - before.put_back - before.gift_load;
+    till_state.permit_for(RightRequest::Given { put_back, gift_load, operations }, at_stake).await
 }
