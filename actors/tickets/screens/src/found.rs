@@ -99,7 +99,12 @@ impl BoxOffice {
             FoundRow::Order(order) => {
                 self.show_dialog(BoxOfficeDialog::Found(FoundList::of_order(order, list.is_at_gate)))
             }
-            FoundRow::Ticket(listed) if list.is_at_gate => self.scan_at_gate(listed.issue.full_number()),
+            FoundRow::Ticket(listed) if list.is_at_gate => {
+                let effect = self.scan_at_gate(listed.issue.full_number());
+                let guest = list.order.map(|order| order.guest).unwrap_or_default();
+                self.found_at_gate = Some(format!("{guest}: {}", self.ticket_name(&listed.ticket)));
+                effect
+            }
             FoundRow::Ticket(listed) => Some(BoxOfficeEffect::Run(BoxOfficeJob::Find(listed.issue.full_number()))),
             FoundRow::PrintAll(papers) => Some(BoxOfficeEffect::Run(BoxOfficeJob::Reprint(Some(papers)))),
             FoundRow::Namesake(offer) => self.choose(view, now, &offer),
@@ -146,7 +151,8 @@ impl BoxOffice {
                     choice(left, ticket.place().map(|_| self.figures.day_and_time(ticket.starts)).unwrap_or_default())
                 }
                 FoundRow::Ticket(listed) => {
-                    let state = if listed.is_used { l10n.tr("guest-admitted") } else { listed.issue.full_number() };
+                    let number = format!("{} {}", l10n.tr("ticket"), listed.issue.full_number());
+                    let state = if listed.is_used { l10n.tr("guest-admitted") } else { number };
                     choice(self.ticket_name(&listed.ticket), state)
                 }
                 FoundRow::PrintAll(papers) => {

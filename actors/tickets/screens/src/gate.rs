@@ -25,6 +25,7 @@ impl BoxOffice {
         self.entry.clear();
         self.is_typing = false;
         self.last_scan = None;
+        self.found_at_gate = None;
         self.dialog = None;
         self.message = None;
     }
@@ -92,7 +93,10 @@ impl BoxOffice {
     pub(crate) fn gate_lines(&self, view: &ReplicaView, now: VenueTime) -> Vec<String> {
         let Some(scan) = self.current_scan(now) else { return vec![self.localizer().tr("gate-ready")] };
         let message = scan.verdict.message(&self.ticket_localizer());
-        message.into_iter().chain(self.describe_ticket(view, &scan.code)).collect()
+        message
+            .into_iter()
+            .chain(self.describe_ticket(view, &scan.code).or_else(|| self.found_at_gate.clone()))
+            .collect()
     }
 
     fn describe_ticket(&self, view: &ReplicaView, code: &str) -> Option<String> {

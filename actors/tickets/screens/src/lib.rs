@@ -163,6 +163,8 @@ pub struct BoxOffice {
     /// A gate lets guests out instead of in.
     is_exit: bool,
     last_scan: Option<JudgedScan>,
+    /// It names the guest and the ticket of `last_scan`, if the usher has found that by a search.
+    found_at_gate: Option<String>,
 }
 
 #[derive(Clone, Debug)]
@@ -191,6 +193,7 @@ impl BoxOffice {
             message: None,
             is_exit: false,
             last_scan: None,
+            found_at_gate: None,
         }
     }
 

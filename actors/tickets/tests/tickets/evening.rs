@@ -277,7 +277,10 @@ fn the_keys_reach_every_title_seat_tariff_and_reservation() {
         gate.key_in("zoe").await;
         gate.press(F6).await;
         gate.shows("Zoë Whitfield: 1 × Studio club").await;
-        enter(&mut gate, "", "1-4").await;
+        enter(&mut gate, "", "Ticket 1-4").await;
+        gate.press("1").await;
+        gate.shows("The number is valid").await;
+        gate.shows("Zoë Whitfield: Studio club").await;
         house.close().await;
     });
 }

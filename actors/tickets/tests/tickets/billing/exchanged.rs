@@ -72,7 +72,8 @@ fn exchanged_tickets_are_mailed_found_by_name_and_refunded_to_the_card_when_thei
         assert!(online.mailbox.to(ANNA).iter().any(|mail| mail.text.contains("You paid for 1-3 partly at the box")));
         assert!(page_of(&online, &purchase).await.contains("collect all your money there"));
         assert_eq!(online.refund(1, &second, 2).await, Ok(price));
-        assert_eq!(online.venue(|venue, _| venue.refund_rules().owed_tickets().count()).await, 0);
+        let owed = async || online.venue(|venue, _| venue.refund_rules().owed_tickets().count()).await;
+        until("nothing is owed", async || (owed().await == 0).then_some(())).await;
         online.close().await;
     });
 }
