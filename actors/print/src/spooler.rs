@@ -305,6 +305,10 @@ impl Spooler {
     }
 
     async fn hand_over(&mut self, taken: Vec<KitchenTicketId>) -> Result<Vec<KitchenTicket>, SpoolerError> {
+        // A till asks after every change of an order, and has stored nothing unless it was cut off.
+        if self.last_position == 0 {
+            return Ok(Vec::new());
+        }
         if !taken.is_empty() {
             self.ports.store.forget(&taken).await.map_err(SpoolerError::Database)?;
             self.queue.forget(&taken);
@@ -331,13 +335,8 @@ impl Spooler {
         let context = self.context();
         let troubles = context.down.iter().map(|(name, down)| (name.clone(), down.trouble)).collect();
         let flagged = self.flagged(&context).count();
-        SpoolerStatus {
-            routing: self.queue.routing.clone(),
-            troubles,
-            flagged,
-            stations: self.stations.clone(),
-            work: self.work.clone(),
-        }
+        let routing = self.queue.routing.clone();
+        SpoolerStatus { routing, troubles, flagged, stations: self.stations.clone(), work: self.work.clone() }
     }
 
     fn publish(&self) {

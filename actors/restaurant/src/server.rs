@@ -334,8 +334,11 @@ impl RestaurantServer {
         let is_visible = |order: &Arc<Order>| report.has_named_taxes || can_serve(order, &published.menu);
         let visible = self.floor.orders.values().filter(|order| is_visible(order));
         let changed = visible.filter(|order| report.orders.get(&order.head.id) != Some(&order.version));
-        let orders = fitting(changed.clone().cloned());
-        let is_complete = orders.len() == changed.count();
+        let changed = Vec::from_iter(changed.cloned());
+        let changed_count = changed.len();
+        // Every till asks after every change, and a single order is sent whatever its size.
+        let orders = if changed_count > 1 { fitting(changed) } else { changed };
+        let is_complete = orders.len() == changed_count;
         let gone = report.orders.keys().filter(|id| !self.floor.orders.get(id).is_some_and(is_visible));
         let new_routing = self.routing.as_ref().filter(|routing| routing.version != report.routing);
         let lacks_inbox = report.inbox.is_some_and(|version| version != self.floor.inbox.version);
