@@ -29,6 +29,9 @@ pub struct TicketTerms {
     /// The session had been edited, so a restored server may have it at another time.
     #[serde(skip_serializing_if = "is_default")]
     pub(crate) was_edited: bool,
+    /// The guest has paid for this zone, and a change of hall has put them into a cheaper one.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) lost_zone: Option<String>,
     /// Without any, all is refunded.
     #[serde(skip_serializing_if = "is_default")]
     refunds: Vec<RefundStep>,
@@ -81,6 +84,10 @@ impl TicketTerms {
 
     pub(crate) fn allows_start(&self, starts: NaiveDateTime) -> bool {
         self.starts.is_none_or(|printed| (printed..=printed + DELAY_MAX).contains(&starts))
+    }
+
+    pub(crate) fn allows_refunds(&self) -> bool {
+        self.refunds.is_empty() || self.refunds.iter().any(|step| step.percent > 0)
     }
 
     /// Returns a sentence for buyers.

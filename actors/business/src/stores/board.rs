@@ -274,7 +274,7 @@ impl StoreBoard {
         let clock = self.state.clock.of_store(store.as_str());
         let local = clock.local(at_ms);
         if local.date_naive() == clock.now().date_naive() {
-            return local.format("%H:%M").to_string();
+            return self.l10n.time_of_day(local.time());
         }
         self.l10n.moment(local.naive_local())
     }

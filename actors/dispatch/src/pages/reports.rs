@@ -47,7 +47,8 @@ fn fields(page: &SavedReportsPage) -> Vec<Field> {
     let word_choice = |names: Vec<&str>| {
         FieldKind::Choice(names.into_iter().map(|name| choice(name, page.l10n.word(name))).collect())
     };
-    let hours = (0..24).map(|hour| choice(hour.to_string(), format!("{hour:02}:00"))).collect();
+    let hour_name = |hour| page.l10n.time_of_day(chrono::NaiveTime::MIN + chrono::TimeDelta::hours(hour));
+    let hours = (0..24).map(|hour| choice(hour.to_string(), hour_name(hour))).collect();
 
     let mut fields = vec![
         field("name", FieldKind::Text),

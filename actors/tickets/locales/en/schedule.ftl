@@ -51,7 +51,7 @@ session-readmit-sure = Their tickets will admit once more, and can be refunded l
 session-sales-from = Sales open, if not at once
 session-is-draft = Draft: not on sale
 session-pretix-date = Id of its date in pretix
-session-edit-help = Tickets follow the session. After another show, an earlier start or a delay of over 30 minutes, guests can have all their money back.
+session-edit-help = Tickets follow the session. After another show, an earlier start, a delay of over 30 minutes or a move into a cheaper zone, guests can have all their money back.
 session-always = In every session of this hall
 session-rule = { $count } in every session: { $name }
 

@@ -4,7 +4,10 @@ refusal-not-on-sale = This session is not on sale, or it was cancelled.
 refusal-no-seat = Choose seats first.
 refusal-seat-taken = { $name } is taken.
 refusal-no-price = { $name } has no price.
-refusal-none-together = There are no { $number } free seats.
+refusal-none-together = { $number ->
+    [one] No such seat is free.
+   *[other] Fewer than { $number } such seats are free.
+}
 refusal-seat-count = Choose from 1 to { $number } seats.
 refusal-too-few = { $name } needs at least { $number } tickets.
 refusal-season-needs = Choose { $number } sessions of { $name }, all in one hall.
@@ -14,7 +17,7 @@ refusal-bad-name = Enter a name of up to { $number } characters.
 refusal-no-ticket = The server does not know this ticket.
 refusal-refunded = The ticket is refunded already.
 refusal-used = The ticket was used.
-refusal-too-late-to-refund = It is too late to refund this ticket.
+refusal-too-late-to-refund = The terms of this ticket allow no refund now.
 refusal-whole-tickets = A ticket is refunded only as a whole.
 refusal-gate-away = Gate { $name } is cut off: the ticket may be used.
 refusal-claim-lost = The seats are no longer held: cancel the receipt.

@@ -212,7 +212,7 @@ impl BoxOffice {
         if day == now.date_naive() {
             return l10n.tr("day-today");
         }
-        day_with_weekday(&l10n, day)
+        day_with_weekday(&l10n.for_page(), day)
     }
 
     pub(crate) fn dialog_model(&self, view: &ReplicaView, now: VenueTime, dialog: &BoxOfficeDialog) -> Dialog {

@@ -316,6 +316,9 @@ impl SessionForm {
         }
         let seats: BTreeSet<SeatNo> = fitting.into_iter().take(self.count.unwrap_or(usize::MAX)).collect();
         ensure(!seats.is_empty(), TicketError::NoSeat)?;
+        if let Some(count) = self.count.filter(|_| self.action == SessionAction::Keep) {
+            ensure(seats.len() == count, TicketError::NoneTogether(u32::try_from(count).unwrap_or(u32::MAX)))?;
+        }
         Ok(seats)
     }
 

@@ -32,10 +32,16 @@ impl TicketBuyer {
 }
 
 impl PurchasedTicket {
-    /// It is false once the venue has changed the show or the time by more than a guest must accept.
+    /// Tells whether a return could bring any money, on some day.
+    pub fn may_be_refunded(&self) -> bool {
+        self.ticket.terms.allows_refunds() || !self.is_as_sold()
+    }
+
+    /// It is false once the venue has changed the show, the time or the zone by more than a guest must accept.
     pub(crate) fn is_as_sold(&self) -> bool {
         let current = self.current();
-        current.terms.allows_start(current.starts) && self.ticket.terms.show == current.terms.show
+        let is_same_show = self.ticket.terms.show == current.terms.show;
+        is_same_show && current.terms.allows_start(current.starts) && current.terms.lost_zone.is_none()
     }
 }
 
@@ -63,7 +69,7 @@ impl Purchase {
         }
         let named = titles_by_terms
             .into_iter()
-            .map(|(terms, titles)| format!("{}: {terms}", Vec::from_iter(titles).join(", ")));
+            .map(|(terms, titles)| format!("{} – {terms}", Vec::from_iter(titles).join(", ")));
         Some(Vec::from_iter(named).join(" "))
     }
 

@@ -6,6 +6,7 @@ use sandbox::visitor::Visitor;
 use tickets::admission::GateVerdict::{Admitted, Left, Used};
 use tickets::plan::HallId;
 use tickets::seats::SeatState::Sold;
+use tickets::setup::{RefundRule, VenueSetup};
 
 use crate::tickets::schedule::{june, post, sessions};
 
@@ -175,6 +176,44 @@ fn two_sessions_swap_halls_and_a_party_whose_seats_are_missing_gets_others_side_
         assert_eq!(house.scan(1, &codes[2], false).await, Admitted(None));
         assert_eq!([house.count(1, Sold).await, house.count(2, Sold).await], [4, 1]);
         assert_eq!(house.incidents().await, [""; 0]);
+        house.close().await;
+    });
+}
+
+#[test]
+fn a_guest_whom_another_hall_puts_into_a_cheaper_zone_may_have_all_their_money_until_they_are_moved_back() {
+    in_system(async {
+        let house = House::open(1, 0).await;
+        let strict = |setup: &mut VenueSetup| {
+            setup.refunds = vec![RefundRule { rules: "Theatre".to_owned(), days: 0, percent: 10 }];
+            setup.shows.iter_mut().for_each(|show| show.rules = "Theatre".to_owned());
+        };
+        house.change_setup(strict).await;
+        let admin = Visitor::admin_of(&house.chain, &house.store).await;
+        house.plan(RED, "", [60]).await;
+        // These are 1-1 in Standard, and 8-1 in Comfort. The Studio has only Standard.
+        house.sell(1, seats(1, [0])).await;
+        house.sell(1, seats(1, [140])).await;
+        house.agree().await;
+        let percent = async |number: u32| {
+            let quote = move |venue: &mut tickets::venue::Venue, now| {
+                let id = venue.find(&format!("1-{number}"), now).unwrap().sold.ticket.grant.id;
+                venue.refund_rules().quote(id, now).unwrap()
+            };
+            house.venue(quote).await
+        };
+
+        let change = "ask_first=true&do=change&sessions=1&hall=3";
+        let question = post(&admin, CALENDAR, change).await.unwrap();
+        assert!(question.contains("a move into a cheaper zone"));
+        agree_to(&admin, CALENDAR, &question).await;
+        assert_eq!([percent(1).await, percent(2).await], [10, 100]);
+
+        let undo = |venue: &mut tickets::venue::Venue, now| {
+            venue.undo_change(&[1].into(), "admin", now, &runtime::clock::Clock::by_hand(now))
+        };
+        house.venue(undo).await.unwrap();
+        assert_eq!([percent(1).await, percent(2).await], [10, 10]);
         house.close().await;
     });
 }

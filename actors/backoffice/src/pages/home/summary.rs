@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use askama::Template;
-use chrono::{NaiveDate, NaiveDateTime, Timelike};
+use chrono::{NaiveDate, NaiveDateTime, NaiveTime, TimeDelta, Timelike};
 use domain::business_day::DayRule;
 use domain::money::Money;
 use web::charts::{self, ChartPoint, ChartShape};
@@ -53,7 +53,7 @@ impl SalesSummary {
             HomePeriod::Today => return SalesSummary::of_today(page, chain, sums),
             HomePeriod::Yesterday => {
                 let rule = page.clock_of(&sums.arguments).day_rule();
-                hour_points(&in_day_order(now, rule), &in_day_order(before, rule), rule.first_hour() + DAY_HOURS)
+                hour_points(l10n, &in_day_order(now, rule), &in_day_order(before, rule), rule.first_hour() + DAY_HOURS)
             }
             HomePeriod::Week | HomePeriod::FourWeeks => day_points(l10n, sums),
         };
@@ -99,23 +99,18 @@ impl SalesSummary {
         let days = days_text(l10n, first, last);
         if before.is_empty() || first != today || last != today {
             let subtitle = l10n.tr_with("home-today", [("days", days.into())]);
-            let points = hour_points(&now, &SalesByKey::new(), hour);
+            let points = hour_points(l10n, &now, &SalesByKey::new(), hour);
             return SalesSummary { subtitle, total, points, ..SalesSummary::default() };
         }
         let finished = |sales: &SalesByKey| sales.range(..hour_key(hour)).map(|(_, sold)| *sold).sum();
         SalesSummary {
-            subtitle: l10n.tr_with(
-                "home-today-compared",
-                [
-                    ("days", days.into()),
-                    ("time", hour_label(if hour > DAY_HOURS { hour - DAY_HOURS } else { hour }).into()),
-                ],
-            ),
+            subtitle: l10n
+                .tr_with("home-today-compared", [("days", days.into()), ("time", hour_label(l10n, hour).into())]),
             total,
             compared_now: finished(&now),
             // A store that is cut off would look like a fall in sales.
             compared_before: if is_reporting { finished(before) } else { NetSales::default() },
-            points: hour_points(&now, before, hour),
+            points: hour_points(l10n, &now, before, hour),
         }
     }
 
@@ -164,8 +159,8 @@ fn hour_key(hour: u32) -> String {
     format!("{hour:02}")
 }
 
-fn hour_label(hour: u32) -> String {
-    format!("{hour:02}:00")
+fn hour_label(l10n: &Localizer, hour: u32) -> String {
+    l10n.time_of_day(NaiveTime::MIN + TimeDelta::hours(hour.into()))
 }
 
 fn net_at(sales: &SalesByKey, key: &str) -> Money {
@@ -178,14 +173,14 @@ fn in_day_order(by_hour: &SalesByKey, rule: DayRule) -> SalesByKey {
 }
 
 /// The line ends at `current_hour`, or at the last sale if that is later.
-fn hour_points(now: &SalesByKey, before: &SalesByKey, current_hour: u32) -> Vec<ChartPoint> {
+fn hour_points(l10n: &Localizer, now: &SalesByKey, before: &SalesByKey, current_hour: u32) -> Vec<ChartPoint> {
     let hours = || now.keys().chain(before.keys()).filter_map(|key| key.parse::<u32>().ok());
     // The line rises from the hour before the first sale.
     let first = hours().map(|hour| hour.saturating_sub(1)).fold(*USUAL_HOURS.start(), u32::min);
     let last = hours().fold(*USUAL_HOURS.end(), u32::max);
     let line_end = now.keys().filter_map(|key| key.parse().ok()).fold(current_hour, u32::max);
     let point = |hour| ChartPoint {
-        label: hour_label(hour % DAY_HOURS),
+        label: hour_label(l10n, hour),
         amount: (hour <= line_end).then(|| net_at(now, &hour_key(hour))),
         before: (!before.is_empty()).then(|| net_at(before, &hour_key(hour))),
     };

@@ -136,7 +136,7 @@ fn read_form(
 fn day_table(page: &OnlinePage, front: &Storefront, day: NaiveDate, parties: &[TableReservation]) -> Table {
     let hours = |party: &&TableReservation| {
         let end = party.local_end(&front.clock);
-        format!("{}–{}", party.start.format("%H:%M"), end.format("%H:%M"))
+        format!("{}–{}", page.l10n.time_of_day(party.start.time()), page.l10n.time_of_day(end.time()))
     };
     let tables = |party: &&TableReservation| {
         let cell = Cell::text(party.tables.join(", "));

@@ -10,7 +10,7 @@ use uuid::Uuid;
 use super::payments::SLOW_POLL_INTERVAL;
 use super::require;
 use crate::VenueTime;
-use crate::ids::SessionId;
+use crate::ids::{SessionId, TicketId};
 use crate::shop::errands::TillRefund;
 use crate::shop::purchase::{
     OrderHappening, Purchase, PurchaseLetter, PurchaseRefund, PurchaseStatus, PurchaseTrouble, PurchasedTicket,
@@ -65,16 +65,19 @@ impl Purchase {
     }
 
     /// A fee goes back unless the buyer has simply changed their mind. The donation goes with the last tickets of an order
-    /// that is refunded in full. See also [`Purchase::refund_extras_of_exchanged`].
+    /// that is refunded in full. See also [`Purchase::refund_extras_of_exchanged`]. The venue says who `is_blameless`,
+    /// because the shop hears of a change only when it can no longer be undone.
     pub(crate) fn refunded_tickets(
         &self,
         wish: &RefundWish,
         shares: impl IntoIterator<Item = RefundShare>,
+        is_blameless: impl Fn(TicketId) -> bool,
     ) -> Vec<RefundedTicket> {
         let is_last = self.tickets_where(|validity| !validity.is_refunded()).is_subset(&wish.tickets);
         let line = |(&index, share): (&usize, RefundShare)| {
             let bought = self.tickets.get(index).filter(|bought| bought.origin == TicketOrigin::Shop);
-            let has_fee = bought.is_some_and(|bought| wish.basis == RefundBasis::Full || !bought.is_as_sold());
+            let has_fee =
+                bought.is_some_and(|bought| wish.basis == RefundBasis::Full || is_blameless(bought.ticket.grant.id));
             let has_donation = has_fee && is_last && wish.tickets.last() == Some(&index);
             RefundedTicket { index, share, has_fee, has_donation, is_exchanged: false }
         };

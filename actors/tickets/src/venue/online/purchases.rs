@@ -137,7 +137,7 @@ impl Venue {
         let verdict = match purchase.refunds.iter().find(|refund| refund.status == RefundStatus::Asked) {
             Some(refund) if refund.wish.basis == RefundBasis::Full => {
                 let whole = std::iter::repeat(RefundShare::of_percent(100));
-                VenueVerdict::Revoked(purchase.refunded_tickets(&refund.wish, whole))
+                VenueVerdict::Revoked(purchase.refunded_tickets(&refund.wish, whole, |_| true))
             }
             Some(_) => VenueVerdict::Refused(TicketError::TooLateToRefund),
             None if purchase.pending_seat_request().is_some() => VenueVerdict::Reseated(Err(TicketError::NoTicket)),
@@ -191,7 +191,8 @@ impl Venue {
             shares = self.refund_rules().refund_shares(&ids, asked_at);
         }
 
-        let lines = purchase.refunded_tickets(&refund.wish, shares?);
+        let is_blameless = |id| self.tickets.get(&id).is_some_and(|sold| self.timetable.is_blameless(sold));
+        let lines = purchase.refunded_tickets(&refund.wish, shares?, is_blameless);
         let amount = purchase.amount_of(&lines);
         if matches!(refund.wish.basis, RefundBasis::Terms { least } if amount < least) {
             return Ok(Some(VenueVerdict::Offered(amount)));

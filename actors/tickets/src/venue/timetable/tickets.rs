@@ -79,9 +79,15 @@ impl Timetable {
         if session.hall != ticket.grant.hall {
             let seats = moves.get(&(ticket.grant.session, ticket.grant.hall));
             let Some(&seat) = seats.and_then(|seats| seats.get(&ticket.grant.seat)) else { return };
+            let former_zone = self.programme.zone_name(ticket.grant.hall, ticket.grant.zone);
+            let bought_zone = ticket.terms.lost_zone.take().unwrap_or_else(|| former_zone.to_owned());
             ticket.grant.hall = session.hall;
             ticket.grant.seat = seat;
             let seat = &plan.seats[seat as usize];
+            let zone = &plan.zone_of(seat).name;
+            if *zone != bought_zone && self.is_cheaper(ticket, &session.scale, zone) {
+                ticket.terms.lost_zone = Some(bought_zone);
+            }
             ticket.grant.zone = seat.zone;
             ticket.name_seat(plan, seat);
             self.programme.hall_name(session.hall).clone_into(&mut ticket.hall);
@@ -95,6 +101,15 @@ impl Timetable {
         ticket.starts = session.starts;
         ticket.grant.from = self.setup.doors_open(session);
         ticket.grant.until = session.ends;
+    }
+
+    /// A season has no price for one seat, so its ticket is compared at the single price.
+    fn is_cheaper(&self, ticket: &Ticket, scale: &str, zone: &str) -> bool {
+        let prices = self.setup.tariffs(scale, zone);
+        match prices.iter().find(|price| price.tariff == ticket.tariff) {
+            Some(own) => own.price < ticket.price,
+            None => prices.first().is_some_and(|usual| usual.price < ticket.terms.single_price.unwrap_or(ticket.price)),
+        }
     }
 
     pub(crate) fn known_seat_of(&self, ticket: &Ticket) -> Option<SeatRef> {
@@ -128,7 +143,7 @@ impl Timetable {
     fn is_rescheduled(&self, SoldTicket { ticket, .. }: &SoldTicket) -> bool {
         let is_other_show =
             self.setup.show(&ticket.title).is_some_and(|show| ![0, show.id].contains(&ticket.terms.show));
-        is_other_show || !ticket.terms.allows_start(ticket.starts)
+        is_other_show || !ticket.terms.allows_start(ticket.starts) || ticket.terms.lost_zone.is_some()
     }
 
     pub(crate) fn is_blameless(&self, sold: &SoldTicket) -> bool {

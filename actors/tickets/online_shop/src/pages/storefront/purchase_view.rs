@@ -332,6 +332,7 @@ impl PurchaseTemplate<'_> {
             && admitting_code(self.purchase, *index).is_some()
             && !bought.standing.is_used
             && bought.is_paid_online()
+            && bought.may_be_refunded()
     }
 
     fn may_refund(&self) -> bool {
