@@ -203,7 +203,7 @@ fn a_guest_whom_another_hall_puts_into_a_cheaper_zone_may_have_all_their_money_u
             house.venue(quote).await
         };
 
-        let change = "ask_first=true&do=change&sessions=1&hall=3";
+        let change = "ask_first=true&can_undo=true&do=change&sessions=1&hall=3";
         let question = post(&admin, CALENDAR, change).await.unwrap();
         assert!(question.contains("a move into a cheaper zone"));
         agree_to(&admin, CALENDAR, &question).await;
