@@ -15,6 +15,8 @@ mod fleet;
 mod hours;
 #[path = "../hq-node/tests/hq/main.rs"]
 mod hq;
+#[path = "../actors/move_in/tests/move_in/main.rs"]
+mod move_in;
 #[path = "../actors/orders/tests/orders/main.rs"]
 mod orders;
 #[path = "../actors/print/tests/print/main.rs"]

@@ -102,6 +102,7 @@ pub fn all() -> Vec<Feature<HqDeps>> {
         Feature::new(fleet::RECOVERY, managing::listen),
         Feature::after_links(fleet::RECOVERY, managing::fleet).commands::<fleet::commands::FleetCommand>(),
         Feature::new(hours::RECOVERY, |context, _| hours::register(context)),
+        Feature::new(move_in::RECOVERY, crate::moving_in::register),
         Feature::new(rollout::RECOVERY, managing::rollouts).commands::<rollout::commands::RolloutCommand>(),
         Feature::new(public_site::RECOVERY, public_pages).section::<public_site::PublicSettings>("public"),
         Feature::new(access::RECOVERY, |context, _| access::register(context))

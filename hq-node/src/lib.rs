@@ -22,6 +22,7 @@ pub mod intake;
 mod items_in_use;
 mod known_nodes;
 mod managing;
+mod moving_in;
 pub mod node;
 mod owner_pages;
 pub mod pools;

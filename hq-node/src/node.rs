@@ -231,6 +231,11 @@ impl HqNode {
         self.site().app_state::<CatalogueState>().expect("a head office has a catalogue").change.clone()
     }
 
+    /// It takes the steps of imports of items and cashiers.
+    pub fn importer(&self) -> dataserver::import::records::RecordImporter {
+        self.site().app_state::<CatalogueState>().expect("a head office has a catalogue").importer.clone()
+    }
+
     /// Its promotions and price documents.
     pub fn promotions(&self) -> promotions::book::PromotionBook {
         self.site().app_state::<promotions::book::PromotionBook>().expect("a head office has promotions").clone()

@@ -11,6 +11,7 @@ pub const SETS: &[&[Right]] = &[
     exchange::rights::RIGHTS,
     hours::rights::RIGHTS,
     licence::rights::RIGHTS,
+    move_in::rights::RIGHTS,
     orders::rights::RIGHTS,
     processing::rights::RIGHTS,
     receipts::rights::RIGHTS,

@@ -17,6 +17,7 @@ pub mod imports;
 pub mod licence;
 pub mod link;
 pub mod months;
+pub mod move_in;
 pub mod orders;
 pub mod print;
 pub mod processing;
@@ -152,6 +153,8 @@ impl MigratorTrait for ServerMigrator {
             restaurant::m20270107_reservation_customers::Migration::boxed(),
             tickets::m20270107_purchase_customers::Migration::boxed(),
             restaurant::m20270108_online_order_customers::Migration::boxed(),
+            trade::m20270110_past_sales::Migration::boxed(),
+            move_in::m20270110_move_in::Migration::boxed(),
         ]
     }
 }

@@ -18,6 +18,7 @@ pub(crate) mod m20270104_cash_entries;
 pub(crate) mod m20270104_postings;
 pub(crate) mod m20270104_salvaged_receipts;
 pub(crate) mod m20270105_books;
+pub(crate) mod m20270110_past_sales;
 
 pub mod audit;
 pub mod cash_entry;

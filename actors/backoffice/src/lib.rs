@@ -33,6 +33,7 @@ pub mod now;
 pub mod old_days;
 pub mod pages;
 mod parked;
+pub mod past_sales;
 pub mod rebuild;
 pub mod reports;
 pub mod retention;

@@ -8,12 +8,11 @@ mod till_settings;
 use std::sync::Arc;
 
 use clap::Subcommand;
-use imports::ImportReport;
 use program::directory::recorded_clock;
 use program::hq_location::HqLocation;
 use runtime::node::Tree;
-use tokio::sync::watch;
 
+use crate::import::records::RecordImporter;
 use crate::items_in_use::ItemsInUse;
 use crate::pages::PublisherHandle;
 use crate::tree;
@@ -48,7 +47,7 @@ impl CatalogueCommand {
 /// Go through the publisher even though the head office is not running, so that the same rules apply.
 async fn publish<T>(
     at: &HqLocation,
-    work: impl AsyncFnOnce(PublisherHandle, watch::Receiver<ImportReport>) -> anyhow::Result<T>,
+    work: impl AsyncFnOnce(PublisherHandle, RecordImporter) -> anyhow::Result<T>,
 ) -> anyhow::Result<T> {
     publish_with(at, None, work).await
 }
@@ -56,15 +55,15 @@ async fn publish<T>(
 async fn publish_with<T>(
     at: &HqLocation,
     items_in_use: Option<ItemsInUse>,
-    work: impl AsyncFnOnce(PublisherHandle, watch::Receiver<ImportReport>) -> anyhow::Result<T>,
+    work: impl AsyncFnOnce(PublisherHandle, RecordImporter) -> anyhow::Result<T>,
 ) -> anyhow::Result<T> {
     let _claim = at.claim()?;
     let database = at.open().await?;
     let mut tree = Tree::new("hq");
     let clock = recorded_clock(&database.reader).await?;
-    let (publisher, imports) = tree::publisher(&mut tree, &database, &clock, Arc::new(|| ()), items_in_use);
+    let (publisher, importer) = tree::publisher(&mut tree, &database, &clock, Arc::new(|| ()), items_in_use);
     let node = tree.start().await;
-    let result = work(PublisherHandle::of(&publisher), imports).await;
+    let result = work(PublisherHandle::of(&publisher), importer).await;
     node.shutdown().await;
     database.close().await?;
     result

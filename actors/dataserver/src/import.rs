@@ -1,8 +1,8 @@
 //! Imports of items and cashiers, as `docs/guides/import.md` describes them.
 //!
-//! Columns, questions and the report are those of `imports`. The publisher runs the steps itself, because a file may be
-//! too large for memory. Its rows are compared with the stored ones, which fills the report and a list of edits on disk
-//! (`plan`). The publisher applies the edits block by block and keeps them (`history`); undo applies them in reverse.
+//! They run on the flow of `imports`. A file may be too large for memory, so its rows are compared with the stored ones
+//! in batches, which fills the report and a list of edits on disk (`plan`). The publisher applies the edits block by block
+//! and keeps them (`history`); undo applies them in reverse.
 
 pub(crate) mod cashiers;
 mod compare;
@@ -11,11 +11,14 @@ mod drafts;
 mod exports;
 mod fields;
 mod fiscal;
+mod gaps;
 pub(crate) mod headings;
 pub(crate) mod history;
+pub mod importer;
 mod index;
 pub(crate) mod items;
 pub(crate) mod layout;
+pub mod moving_in;
 mod overridden;
 pub(crate) mod plan;
 pub mod records;

@@ -35,9 +35,7 @@ mod uses;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use ::imports::ImportReport;
 use sea_orm::{DatabaseConnection, DbErr};
-use tokio::sync::watch;
 use web::http_error::HttpError;
 use web::menu::{MenuGroup, MenuItem};
 use web::page::AppState;
@@ -49,6 +47,7 @@ use web::texts::Texts;
 
 pub use changes::PublisherHandle;
 
+use crate::import::records::RecordImporter;
 use crate::item_index::ItemIndex;
 
 /// The state that the catalogue's pages share.
@@ -59,7 +58,7 @@ pub struct CatalogueState {
     pub database: db::database::Database,
     pub index: ItemIndex,
     pub change: PublisherHandle,
-    pub imports: watch::Receiver<ImportReport>,
+    pub importer: RecordImporter,
     /// The folder of files that are being imported.
     pub data: Arc<PathBuf>,
     pub stock: Arc<dyn program::items::ItemStockPort>,

@@ -2,7 +2,7 @@
 
 use domain::validation::ValidationError;
 use image::DynamicImage;
-use web::pictures::{small_jpeg, smaller_jpeg};
+use web::pictures::{PictureLimits, small_jpeg, smaller_jpeg};
 
 /// A photo then takes about 10 kB, and is sharp on a page or a key of a till.
 const SIDE_PIXELS: u32 = 256;
@@ -13,6 +13,9 @@ const SIDE_PIXELS: u32 = 256;
 pub struct ItemPicture(pub(crate) Vec<u8>);
 
 impl ItemPicture {
+    /// They admit a phone's photo of 50 megapixels.
+    pub const LIMITS: PictureLimits = PictureLimits { megabytes: 20, side_pixels: 8_200 };
+
     pub fn shrink(original: DynamicImage) -> Result<ItemPicture, ValidationError> {
         small_jpeg(&original, SIDE_PIXELS).map(ItemPicture)
     }

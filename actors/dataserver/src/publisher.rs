@@ -1,8 +1,8 @@
 //! The publisher: the single writer of items, barcode rules, operators and till settings.
 //!
 //! It serves pages, REST and commands, and upholds DS-1 to DS-5. An import runs in chunks of a few thousand rows, so a
-//! manual price change does not wait for a million-row file. A restart keeps what was published and abandons a running
-//! import; importing the file again publishes only the rest.
+//! manual price change does not wait for a million-row file. An import that is interrupted keeps what it has published, and
+//! importing the file again publishes only the rest.
 
 mod archive;
 mod blocks;
@@ -20,9 +20,8 @@ use std::collections::{BTreeMap, HashMap};
 use std::fmt;
 use std::sync::Arc;
 
-use ::imports::{FilePhase, ImportColumns, ImportReport};
+use ::imports::{ImportColumns, ImportDesk, ImportReport};
 use db::database::Database;
-use domain::validation_error;
 use link::datasets;
 use messages::codec::to_body;
 use messages::v1::catalogue::{BARCODE_RULES, DATASETS, ITEMS, Item, OPERATORS};
@@ -31,9 +30,8 @@ use runtime::clock::Clock;
 use runtime::spec::StartError;
 use sea_orm::{DatabaseTransaction, DbErr};
 use serde::Serialize;
-use tokio::sync::watch;
 
-use crate::import::report;
+use crate::import::plan::ImportPlan;
 use crate::invalid::InvalidRecord;
 use crate::items::PutItem;
 use crate::items_in_use::ItemsInUse;
@@ -50,8 +48,8 @@ pub struct PublisherPorts {
     pub clock: Clock,
     /// Tells the link that there is something new.
     pub bell: Arc<dyn Fn() + Send + Sync>,
-    /// Import progress.
-    pub imports: watch::Sender<ImportReport>,
+    /// People's imports take turns here.
+    pub desk: Arc<ImportDesk<ImportPlan>>,
     /// A publisher that is never asked to undo an import needs none.
     pub items_in_use: Option<ItemsInUse>,
 }
@@ -60,7 +58,6 @@ pub struct PublisherPorts {
 pub struct CataloguePublisher {
     ports: PublisherPorts,
     datasets: BTreeMap<&'static str, DatasetState>,
-    preview: imports::PendingPreview,
     /// The current request was made in this person's name.
     author: String,
 }
@@ -80,12 +77,7 @@ pub struct PublisherState {
 
 impl CataloguePublisher {
     pub fn new(ports: PublisherPorts) -> CataloguePublisher {
-        CataloguePublisher {
-            ports,
-            datasets: BTreeMap::new(),
-            preview: imports::PendingPreview::default(),
-            author: String::new(),
-        }
+        CataloguePublisher { ports, datasets: BTreeMap::new(), author: String::new() }
     }
 }
 
@@ -98,20 +90,12 @@ impl Actor for CataloguePublisher {
             let rows = datasets::read::count(&self.ports.database.reader, dataset).await.map_err(StartError::new)?;
             self.datasets.insert(dataset, DatasetState { version, rows });
         }
-
-        let phase = self.ports.imports.borrow().phase;
-        if phase.is_running() || matches!(phase, FilePhase::Previewed | FilePhase::Asking) {
-            self.ports.imports.send_modify(|current| {
-                report::fail(current, &InvalidRecord::Other(validation_error!("", "bad-import-restarted")));
-                current.is_waiting = false;
-            });
-        }
         Ok(())
     }
 
     fn observe(&self) -> PublisherState {
         // Somebody who watches actors may have no right to see prices or cashiers.
-        let mut import = self.ports.imports.borrow().clone();
+        let mut import = self.ports.desk.progress.borrow().clone();
         import.columns = ImportColumns::default();
         import.changes.clear();
         import.notes.clear();

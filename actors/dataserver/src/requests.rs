@@ -1,17 +1,13 @@
 //! The publisher's requests and answers.
 
-use std::path::PathBuf;
-use std::time::Duration;
-
 use actix::Message;
 use domain::ids::{ItemCode, OperatorNumber, StoreId};
 use domain::validation::ValidationError;
-use imports::{FileOptions, ImportKind, ImportReport};
+use imports::ImportKind;
 use messages::codec::BodyError;
 use messages::v1::catalogue::{BarcodeRule, ITEMS, Item, OPERATORS, OperatorRole};
 use schemars::JsonSchema;
 use serde::Serialize;
-use tokio::sync::oneshot;
 
 use crate::import::headings::{CASHIER_FILE, ITEM_FILE};
 use crate::invalid::InvalidRecord;
@@ -129,24 +125,6 @@ pub struct RemoveTillSettings {
     pub key: SettingsKey,
 }
 
-/// Take a step of an import. One import runs at a time, and a new one replaces a preview that waits.
-///
-/// Sender: console, REST, command. Answer: at once, a channel for the outcome; progress is published as a report.
-/// Repeat: yes, but it is refused while another step runs.
-#[derive(Clone, Debug, Message)]
-#[rtype(result = "Result<oneshot::Receiver<ImportReport>, PublishError>")]
-pub struct Import {
-    pub subject: ImportSubject,
-    /// The preview or import that the sender has seen; the step is refused if there is a newer one. `None`: the latest.
-    pub id: Option<String>,
-    pub step: ImportStep,
-}
-
-impl Import {
-    /// How long to wait for the answer: opening a large workbook takes seconds.
-    pub const DEADLINE: Duration = Duration::from_secs(60);
-}
-
 /// What a file lists.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, clap::ValueEnum)]
 #[serde(rename_all = "snake_case")]
@@ -158,15 +136,11 @@ pub enum ImportSubject {
 }
 
 impl ImportSubject {
-    pub(crate) fn kind(self) -> &'static ImportKind {
+    pub fn kind(self) -> &'static ImportKind {
         match self {
             ImportSubject::Items => &ITEM_FILE,
             ImportSubject::Cashiers => &CASHIER_FILE,
         }
-    }
-
-    pub(crate) fn is_of(self, report: &ImportReport) -> bool {
-        report.kind.name == self.kind().name
     }
 
     pub(crate) fn dataset(self) -> &'static str {
@@ -175,21 +149,6 @@ impl ImportSubject {
             ImportSubject::Cashiers => OPERATORS,
         }
     }
-}
-
-#[derive(Clone, Debug)]
-pub enum ImportStep {
-    /// Check the whole file, then publish it unless a preview is asked for. `name` is the file's name in messages;
-    /// temporary files go into the folder `scratch`.
-    Begin { file: PathBuf, name: String, scratch: PathBuf, options: FileOptions },
-    /// Check the waiting file again with other options, and publish it unless they ask for a preview.
-    Recheck(FileOptions),
-    /// Publish the previewed changes.
-    Apply,
-    /// Drop the preview.
-    Discard,
-    /// Take back the last import that changed something.
-    Undo,
 }
 
 /// The answer with this key is the VAT rate or the tax class of new items that have none in the file.

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use db::database::Database;
-use imports::ImportReport;
+use imports::ImportDesk;
 use link::notifier::Notifier;
 use program::events::follow_dataset;
 use program::feature::NodeContext;
@@ -13,7 +13,6 @@ use runtime::clock::Clock;
 use runtime::node::{ChildRef, Tree};
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::{ChildSpec, Overflow, Strategy};
-use tokio::sync::watch;
 
 use crate::events::{BusinessChanged, ItemsChanged, TillSettingsChanged};
 use crate::import::headings::ITEM_FILE;
@@ -49,23 +48,23 @@ pub fn register(
     }
     let change = PublisherHandle::of(&importer.publisher);
     crate::unknown_barcodes::register(context, change.clone());
-    let imports = importer.ports.imports.subscribe();
     let reader = context.database.reader.clone();
     let data = Arc::new(context.folder.clone());
     let index = ItemIndex::new(reader.clone());
-    (CatalogueState { reader, database: context.database.clone(), index, change, imports, data, stock }, importer)
+    let database = context.database.clone();
+    (CatalogueState { reader, database, index, change, importer: importer.clone(), data, stock }, importer)
 }
 
-/// Add the publisher alone. It calls `bell` after each change. Also returns the progress of imports.
+/// Add the publisher alone. It calls `bell` after each change.
 pub fn publisher(
     tree: &mut Tree,
     database: &Database,
     clock: &Clock,
     bell: Arc<dyn Fn() + Send + Sync>,
     items_in_use: Option<ItemsInUse>,
-) -> (ChildRef<CataloguePublisher>, watch::Receiver<ImportReport>) {
-    let RecordImporter { publisher, ports, .. } = add_publisher(tree, database, clock, bell, items_in_use);
-    (publisher, ports.imports.subscribe())
+) -> (ChildRef<CataloguePublisher>, RecordImporter) {
+    let importer = add_publisher(tree, database, clock, bell, items_in_use);
+    (importer.publisher.clone(), importer)
 }
 
 /// Add the publisher for partners' files, and the task that publishes their prices when they are due.
@@ -94,8 +93,8 @@ fn add_publisher(
     bell: Arc<dyn Fn() + Send + Sync>,
     items_in_use: Option<ItemsInUse>,
 ) -> RecordImporter {
-    let imports = watch::Sender::new(ImportReport::new(&ITEM_FILE));
-    let ports = PublisherPorts { database: database.clone(), clock: clock.clone(), bell, imports, items_in_use };
+    let desk = ImportDesk::new(&ITEM_FILE);
+    let ports = PublisherPorts { database: database.clone(), clock: clock.clone(), bell, desk, items_in_use };
     let actor_ports = ports.clone();
     let spec = ChildSpec::of("catalogue/publisher", "publisher", move || CataloguePublisher::new(actor_ports.clone()));
     let publisher = tree.group("catalogue", Strategy::OneForOne).child(spec.mailbox(MAILBOX, Overflow::Refuse));

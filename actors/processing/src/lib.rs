@@ -20,6 +20,7 @@ pub mod intake;
 pub mod ledger_writer;
 pub mod machine;
 pub mod misaddressed;
+pub mod moving_in;
 pub mod pages;
 mod personal_data;
 pub mod pipe;

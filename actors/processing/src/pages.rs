@@ -19,7 +19,7 @@ mod lists;
 mod log;
 mod options;
 mod personal;
-mod refused;
+pub(crate) mod refused;
 mod requests;
 mod statement;
 mod stores;

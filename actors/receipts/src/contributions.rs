@@ -9,7 +9,9 @@ use domain::loyalty::phone;
 use domain::money::Money;
 use domain::serial_number::serial_number;
 use sea_orm::DbErr;
+use trade::past::PastReceipt;
 use trade::receipts::{self, ReceiptKey, ReceiptListing, StoredReceiptKind};
+use trade::sales::{CustomerSpending, CustomerVisit};
 use web::address::with_query;
 use web::charts::{self, ChartPoint, ChartShape};
 use web::components::{KeyFigure, PageLink, Panel, PanelRow, StatusBadge, StatusTone, dotted};
@@ -27,6 +29,8 @@ use crate::{LoadedReceipt, PATH, ReceiptsState, address, number};
 const SEQUENCE_DIGITS_MAX: usize = 8;
 /// A piece is sold again only after it has come back.
 const SERIAL_SALES_MAX: u32 = 5;
+/// A purchase at an earlier till is named after this many of its lines.
+const PAST_NAMES_MAX: usize = 3;
 
 type PanelPage = Page<(), ReceiptsState>;
 
@@ -65,6 +69,14 @@ async fn for_customer(page: &PanelPage, numbers: &[String], may_see_numbers: boo
     let numbers = &Vec::from_iter(BTreeSet::from_iter(numbers.iter().flat_map(|number| phone::spellings(number))));
     let mut latest = purchases(page, numbers).await?;
     latest.link.take_if(|_| !may_see_numbers);
+    let mut past = Vec::new();
+    for number in numbers {
+        past.extend(trade::past::of_customer(&page.reader, number).await?);
+    }
+    past.retain(|receipt| page.principal.stores.has(&receipt.store));
+    past.sort_by_key(|receipt| Reverse(receipt.at));
+    let room = PANEL_ROWS_MAX.saturating_sub(latest.rows.len());
+    latest.rows.extend(past.iter().take(room).map(|receipt| past_row(page, receipt)));
     let mut answer = Contribution::of_panels(vec![latest]);
 
     let today = page.clock.today();
@@ -74,6 +86,10 @@ async fn for_customer(page: &PanelPage, numbers: &[String], may_see_numbers: boo
         spent.extend(trade::sales::spending(&page.reader, number, since).await?);
     }
     spent.retain(|day| page.principal.stores.has(day.visit.store.as_str()));
+    spent.extend(past.iter().filter(|receipt| receipt.day >= since).filter_map(|receipt| {
+        let visit = CustomerVisit { day: receipt.day, store: receipt.store.parse().ok()? };
+        Some(CustomerSpending { visit, receipts: 1, net: receipt.charged() })
+    }));
     if spent.is_empty() {
         return Ok(answer);
     }
@@ -164,6 +180,18 @@ fn purchase_row(page: &PanelPage, loaded: &LoadedReceipt) -> PanelRow {
         note: dotted(&[&moment, page.site.directory().store_name(receipt.store.as_str())]),
         badge: is_return.then(|| StatusBadge { text: page.l10n.word(loaded.kind.as_str()), tone: StatusTone::Info }),
         value: page.amount(receipt.total),
+        ..PanelRow::default()
+    }
+}
+
+fn past_row(page: &PanelPage, receipt: &PastReceipt) -> PanelRow {
+    let names = Vec::from_iter(receipt.lines.iter().take(PAST_NAMES_MAX).map(|line| line.name.as_str()));
+    PanelRow {
+        icon: "receipt",
+        title: if receipt.has_items() { names.join(", ") } else { receipt.number.clone() },
+        note: dotted(&[&page.l10n.moment(receipt.at), page.site.directory().store_name(&receipt.store)]),
+        badge: Some(StatusBadge { text: page.tr("purchases-earlier-till"), tone: StatusTone::default() }),
+        value: page.amount(receipt.charged()),
         ..PanelRow::default()
     }
 }

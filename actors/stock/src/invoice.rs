@@ -113,7 +113,7 @@ impl Importer for DraftImporter<'_> {
         self.draft.id.to_string()
     }
 
-    async fn check(&self, mut file: UploadedFile, report: &mut ImportReport) -> Result<FilledDraft, FlowError> {
+    async fn check(&self, file: UploadedFile, report: &mut ImportReport) -> Result<FilledDraft, FlowError> {
         let draft = self.draft;
         let kind = draft.kind;
         if draft.state != DocumentState::Draft {
@@ -121,8 +121,7 @@ impl Importer for DraftImporter<'_> {
         }
         let reader = &self.stock.database.reader;
         let currency = read_business(reader).await?.currency().map(|currency| currency.code.as_str());
-        let bytes = std::mem::take(&mut file.bytes);
-        file.bytes = tokio::task::spawn_blocking(|| electronic::as_table(bytes)).await.map_err(unreadable)??;
+        let file = file.converted(electronic::as_table).await?;
         let mut paper =
             file.read(report, move |table, report| parsing::parse_paper(table, kind, currency, report)).await?;
         subtotals::take_last_total(&mut paper, report);

@@ -31,6 +31,7 @@ mod ledger;
 mod locks;
 mod merges;
 mod metrics;
+mod moving_in;
 mod needs;
 mod offers;
 mod pages;

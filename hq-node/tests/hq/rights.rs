@@ -53,6 +53,7 @@ const TABLE: &[(&str, &str, &[Role])] = &[
     ("ManageBusiness", "manage the business", &[HqAdmin]),
     ("UpgradeMachines", "upgrade servers and tills", &[HqAdmin]),
     ("KeepHours", "keep hours, wages and tips", &[HqAdmin, StoreAdmin]),
+    ("MoveIn", "move in from another till", &[HqAdmin]),
 ];
 
 #[test]

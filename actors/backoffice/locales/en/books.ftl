@@ -220,3 +220,4 @@ payout-too-much = the books say that only { $owed } is owed. If the amount is ri
 choice-expense = Category of a paid-out
 summary-uncosted = Gross profit is too high, because sales of { $amount } have no known cost.
 payout-below-zero = enter what was taken back under “Chargebacks or bounced payments” too. If refunds have outweighed the takings, tick the box
+word-earlier-till = Earlier till

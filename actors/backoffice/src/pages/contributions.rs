@@ -22,7 +22,7 @@ use web::rights::{ChangeCatalogue, ViewSales, ViewStores};
 use super::query::{link, refused_in};
 use super::{TradeState, incidents, sales, seller};
 use crate::reports::best_sellers::best_items;
-use crate::reports::sales::{ItemNetSales, item_days, item_totals, names, newest_day};
+use crate::reports::sales::{ItemNetSales, item_days, item_totals, names, newest_own_day};
 
 type PanelPage = Page<(), TradeState>;
 
@@ -45,7 +45,7 @@ pub(super) async fn contribute(page: PanelPage, topic: Rc<PageTopic>) -> Contrib
 async fn for_home(page: &PanelPage, period: &ReportArguments) -> Result<Contribution, ReportError> {
     let mut answer = Contribution::of_panels(vec![best_sellers(page, period).await?]);
     if page.may(ChangeCatalogue) {
-        let is_done = newest_day(&page.reader, &ReportArguments::default()).await?.is_some();
+        let is_done = newest_own_day(&page.reader, &ReportArguments::default()).await?.is_some();
         let link = PageLink::new(page.tr("checklist-sale"), "/business/stores");
         answer.steps.push(ChecklistStep { position: 50, link, is_done });
     }

@@ -11,6 +11,7 @@ use sea_orm::{DbErr, ExprTrait, Value};
 use web::contributions::PANEL_ROWS_MAX;
 use web::report::ReportArguments;
 
+use super::past_sums;
 use super::rows::within;
 use super::sales::{ItemNetSales, chain_sales, under_current_codes};
 use super::sum_columns::SumsSchema;
@@ -69,6 +70,7 @@ async fn rank(
     } else {
         sold.and_where(Expr::col("business_day").is_in(others)).union(UnionType::All, chain_sales(chained));
     }
+    sold.union(UnionType::All, past_sums::item_sales(period));
     let successors = program::items::successors(database).await?;
     let mut best = Query::select()
         .expr(Expr::cust("code, CAST(SUM(net) AS BIGINT) AS net"))

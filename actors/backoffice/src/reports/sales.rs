@@ -28,7 +28,8 @@ use web::report::{
 use super::rows::within;
 use super::sum_columns::{JOINED_NET_SALES, SumsSchema, sum_as};
 use super::sums::{NameColumn, SalesSums, days, is_by_items, summed};
-use super::trade_spec;
+use super::{past_sums, trade_spec};
+use crate::past_sales::EARLIER_TILL;
 use crate::totals::NAMED_WAY;
 
 const BY: [&str; 11] =
@@ -101,8 +102,11 @@ fn with_net_sales<'a>(report: SalesColumns<'a>, by: &str) -> SalesColumns<'a> {
     match by {
         "tender" => {
             // The rows that offset deposits and debts are no ways to pay.
-            let is_tender =
-                |key: &str| key.starts_with(NAMED_WAY) || TenderKind::ALL.iter().any(|tender| tender.name() == key);
+            let is_tender = |key: &str| {
+                key.starts_with(NAMED_WAY)
+                    || key == EARLIER_TILL
+                    || TenderKind::ALL.iter().any(|tender| tender.name() == key)
+            };
             let report = report.money("tips", |(_, sums)| sums.tips).summed().in_place_of(&["sales"]);
             let taken =
                 |(key, sums): &&(String, SalesSums)| is_tender(key).then_some(sums.sales - sums.returns + sums.tips);
@@ -164,8 +168,19 @@ pub async fn names(
     Ok(ItemNames { by_code: names, with_page })
 }
 
-/// The newest business day on which anything was sold.
+/// Returns the newest business day on which anything was sold, here or at an earlier till.
 pub async fn newest_day(
+    database: &DatabaseConnection,
+    arguments: &ReportArguments,
+) -> Result<Option<NaiveDate>, ReportError> {
+    let own = newest_own_day(database, arguments).await?;
+    if arguments.is_before_upgrade {
+        return Ok(own);
+    }
+    Ok(Ord::max(own, past_sums::newest_day(arguments).fetch_value(database).await?))
+}
+
+pub(crate) async fn newest_own_day(
     database: &DatabaseConnection,
     arguments: &ReportArguments,
 ) -> Result<Option<NaiveDate>, ReportError> {
@@ -233,6 +248,8 @@ async fn code_days(
     let of_chain = chain_sales(chained).column("business_day").and_where(Expr::col("key").eq(code)).take();
     let of_chain: Vec<ItemDaySales> = of_chain.fetch_rows(database).await?;
     sold.extend(of_chain);
+    let past = past_sums::item_sales(arguments).column("business_day").and_where(Expr::col("key").eq(code)).take();
+    sold.extend(past.fetch_rows::<ItemDaySales>(database).await?);
     Ok(sold)
 }
 
@@ -261,18 +278,25 @@ pub(crate) async fn item_totals(
 ) -> Result<Vec<ItemNetSales>, ReportError> {
     let mut filter = trading_days(arguments);
     let successors = program::items::successors(database).await?;
-    filter.among("t.code", Some(codes.into_iter().flat_map(|code| successors.codes_of(code)).collect()));
+    let codes = Vec::from_iter(codes.into_iter().flat_map(|code| successors.codes_of(code)));
+    let past = past_sums::item_sales(arguments).and_where(Expr::col("key").is_in(codes.iter().copied())).take();
+    filter.among("t.code", Some(codes));
     let select = format!(
         "SELECT t.code, CAST(SUM({JOINED_NET_SALES}) AS BIGINT) AS net FROM sales_store s CROSS JOIN sales_item t \
          WHERE {} GROUP BY t.code",
         filter.sql
     );
-    Ok(under_current_codes(db::sql(select, filter.values).fetch_rows(database).await?, &successors))
+    let mut sold: Vec<ItemNetSales> = db::sql(select, filter.values).fetch_rows(database).await?;
+    sold.extend(past.fetch_rows::<ItemNetSales>(database).await?);
+    Ok(under_current_codes(sold, &successors))
 }
 
 /// Returns the largest first.
 pub(super) fn under_current_codes(sold: Vec<ItemNetSales>, successors: &Successors) -> Vec<ItemNetSales> {
-    let mut by_code = sold.into_iter().map(|item| (item.code, item.net)).collect();
+    let mut by_code = BTreeMap::<String, i64>::new();
+    for ItemNetSales { code, net } in sold {
+        *by_code.entry(code).or_default() += net;
+    }
     successors.fold(&mut by_code, |net, more| *net += more);
     let mut sold = Vec::from_iter(by_code.into_iter().map(|(code, net)| ItemNetSales { code, net }));
     sold.sort_by_key(|item| std::cmp::Reverse(item.net));
@@ -319,7 +343,19 @@ pub(crate) async fn seller_days(
         sums.join(", "),
         filter.sql
     );
-    Ok(db::sql(select, filter.values).fetch_rows(database).await?)
+    let mut days: Vec<SellerDay> = db::sql(select, filter.values).fetch_rows(database).await?;
+    let SellerTopic::Store(store) = seller else { return Ok(days) };
+    for past in past_sums::store_days(arguments, store.as_str()).fetch_rows::<SellerDay>(database).await? {
+        match days.iter_mut().find(|own| own.business_day == past.business_day) {
+            Some(own) => {
+                own.receipts += past.receipts;
+                own.net += past.net;
+                own.returns += past.returns;
+            }
+            None => days.push(past),
+        }
+    }
+    Ok(days)
 }
 
 /// Joins `sales_store s` to a table of sums `t`. Its key begins with the day and the store, so it need not be scanned.

@@ -15,9 +15,9 @@ use web::report::{ReportArguments, ReportError, not_too_many};
 use web::rights::StoreScope;
 
 use super::by_person::by_person;
-use super::indexed_items;
 use super::rows::within;
 use super::sum_columns::{SumsSchema, sum_as};
+use super::{indexed_items, past_sums};
 
 /// A report with more rows than this is of no use to a person, and would fill the memory of a node.
 const ROWS_MAX: usize = 200_000;
@@ -260,13 +260,15 @@ async fn sources_of(database: &dyn Executor, arguments: &ReportArguments, by: &s
     }
 }
 
-/// Returns a query on the stores' sums and one on the chain's, as far as any days are read from them.
+/// Returns a query on the stores' sums and one on the chain's, as far as any days are read from them, and one on those
+/// of an earlier till.
 fn sums_queries(arguments: &ReportArguments, by: &str, names: NameColumn, sources: DaySources) -> Vec<SelectStatement> {
     let grouping = Grouping::find(by, arguments);
     let schema = SumsSchema::of(arguments);
     let of_stores = |condition| select_sums(grouping.table, grouping.columns(names, schema), grouping.group, condition);
+    let past = past_sums::grouped(arguments, grouping.by).map(|mut select| select.limit(ROWS_MAX as u64 + 1).take());
     if sources.chained.is_empty() && sources.indexed.is_empty() {
-        return vec![of_stores(within(arguments))];
+        return [of_stores(within(arguments))].into_iter().chain(past).collect();
     }
 
     let on_days = |days| Condition::all().add(Expr::col("business_day").is_in(days));
@@ -278,6 +280,7 @@ fn sums_queries(arguments: &ReportArguments, by: &str, names: NameColumn, source
         let condition = on_days(sources.chained).add(Expr::col("summed_by").eq(grouping.by));
         selects.push(select_sums("sales_chain", sums_columns("sales_chain", "key", names, schema), "key", condition));
     }
+    selects.extend(past);
     selects
 }
 

@@ -252,3 +252,4 @@ topic-setting-lists = lists of settings, such as label printers
 actions-unknown = not known
 topic-cash-entries = counts of safes, bankings and explanations of drawers
 topic-payouts = payouts of providers
+topic-move-in = what was moved in from another till

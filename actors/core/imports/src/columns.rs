@@ -188,7 +188,17 @@ impl ImportReport {
         self.assign_meanings(&meanings, rows);
     }
 
-    /// Does the same for a feature that tells the meaning of each column itself.
+    /// Takes back what [`ImportReport::recognise_columns`] has decided or asked. People's choices stay.
+    pub fn forget_recognised_columns(&mut self) {
+        self.questions.retain(|question| !question.key.starts_with(COLUMN_QUESTION));
+        self.notes.retain(|note| note.kind != "rival-columns");
+        for column in self.columns.all.iter_mut().filter(|column| !column.is_chosen) {
+            column.field = None;
+            column.is_doubtful = false;
+        }
+    }
+
+    /// Assigns fields for a feature that tells the meaning of each column itself.
     pub fn assign_meanings(&mut self, meanings: &[Option<HeadingMeaning>], rows: &[Row]) {
         let headings = self.kind.headings();
         let mut claims = BTreeMap::<&'static str, BTreeMap<usize, Vec<usize>>>::new();
@@ -242,6 +252,38 @@ impl ImportReport {
         }
     }
 
+    /// Returns the free columns with an unknown heading, if most of their values in the first rows pass `fits`.
+    pub fn unknown_columns(&self, fits: impl Fn(&str) -> bool) -> Vec<usize> {
+        let has_fitting_values = |at: &usize| {
+            let values = self.first_values(*at);
+            values.iter().filter(|text| fits(text)).count() * 4 > values.len() * 3
+        };
+        let is_unknown = |at: &usize| self.columns.is_free(*at) && !self.columns.all[*at].is_known;
+        (0..self.columns.all.len()).filter(is_unknown).filter(has_fitting_values).collect()
+    }
+
+    /// Returns the starts of the cells that a column has in the rows that are shown, without the empty ones.
+    pub fn first_values(&self, at: usize) -> Vec<&str> {
+        let cells = self.sample.iter().filter_map(|row| row.cells.get(at));
+        cells.map(|cell| cell.text.as_str()).filter(|text| !text.is_empty()).collect()
+    }
+
+    /// Tells whether the file has a column for the field, or a question about it.
+    pub fn has_or_asks(&self, field: &str) -> bool {
+        let key = format!("{COLUMN_QUESTION}{field}");
+        self.columns.has(field) || self.questions.iter().any(|question| question.key == key)
+    }
+
+    /// Asks whether one of the `candidates` has a field that the file lacks by its headings. Without candidates it
+    /// asks only whether to go on.
+    pub fn ask_about_missing(&mut self, field: &str, candidates: &[usize]) {
+        if !self.has_or_asks(field) {
+            let key = if candidates.is_empty() { "import-lacks-column" } else { "import-suspect-column" };
+            let text = self.kind.phrase(|words| words.text(key, &[("field", words.label(field))]));
+            self.suspect_column(field, text, candidates);
+        }
+    }
+
     /// Asks which of the `candidates` holds a field. The answer is a choice of columns for the next check.
     pub fn ask_for_column(&mut self, field: &str, candidates: &[usize]) {
         let text = self.kind.phrase(|words| words.text("import-which-column", &[("field", words.label(field))]));
@@ -274,8 +316,7 @@ impl ImportReport {
     /// # Errors
     /// There are no `candidates`.
     pub fn require_column(&mut self, field: &str, candidates: &[usize]) -> Result<(), ValidationError> {
-        let key = format!("{COLUMN_QUESTION}{field}");
-        if !self.columns.has(field) && !self.questions.iter().any(|question| question.key == key) {
+        if !self.has_or_asks(field) {
             require!(!candidates.is_empty(), field, "bad-column-missing");
             self.ask_for_column(field, candidates);
         }

@@ -50,6 +50,7 @@ impl<I: Importer> ImportFlow<'_, I> {
         let words = self.importer.kind().words(Language::En);
         let report = outcome.map_err(|error| match error {
             FlowError::Invalid(invalid) => ImportCommandError::NotImported(words.explain(&invalid)),
+            FlowError::Stopped(phrase) => ImportCommandError::NotImported(phrase.to_string()),
             FlowError::Refused(refusal) => ImportCommandError::NotImported(refusal.to_string()),
             FlowError::Database(error) => ImportCommandError::Database(error),
         })?;

@@ -13,7 +13,10 @@ use crate::options::SHEET_QUESTION;
 use crate::page::{ImportAction, ImportStepForm};
 use crate::report::UndoableImport;
 use crate::runs::{self, CLAIMED, DONE, ImportRun, UNDONE, WAITING};
-use crate::{FileOptions, FilePhase, ImportKind, ImportReport, ImportWords, UploadedFile, mappings, page};
+use crate::{
+    FileOptions, FilePhase, ImportKind, ImportReport, ImportStep, ImportWords, Phrase, SentFile, UploadedFile,
+    mappings, page,
+};
 
 /// File names are cut to this length.
 const NAME_CHARS_MAX: usize = 80;
@@ -22,6 +25,8 @@ const NAME_CHARS_MAX: usize = 80;
 pub enum FlowError {
     /// The file cannot be used, or the step cannot be taken. Nothing was changed.
     Invalid(ValidationError),
+    /// The feature has worded the same kind of failure itself.
+    Stopped(Phrase),
     Refused(HttpError),
     Database(DbErr),
 }
@@ -45,6 +50,17 @@ impl From<DbErr> for FlowError {
 }
 
 impl FlowError {
+    pub fn phrase(self, kind: &ImportKind) -> Phrase {
+        match self {
+            FlowError::Invalid(invalid) => kind.phrase(|words| words.explain(&invalid)),
+            FlowError::Stopped(phrase) => phrase,
+            FlowError::Refused(refusal) => Phrase::verbatim(refusal.text()),
+            FlowError::Database(error) => {
+                kind.phrase(|words| words.text("import-storage-failed", &[("why", error.to_string())]))
+            }
+        }
+    }
+
     pub fn refusal(self, kind: &ImportKind, language: Language) -> HttpError {
         self.refusal_in(&kind.words(language))
     }
@@ -55,10 +71,12 @@ impl FlowError {
                 let text = words.explain(&invalid);
                 match invalid.key {
                     "import-gone" | "import-stale" => HttpError::conflict(text),
+                    "import-busy" => HttpError::busy(text),
                     "import-unknown-parameter" | "import-not-flag" => HttpError::bad_request(text),
                     _ => HttpError::against_rules(text),
                 }
             }
+            FlowError::Stopped(phrase) => HttpError::against_rules(phrase.in_language(words.l10n.language())),
             FlowError::Refused(refusal) => refusal,
             FlowError::Database(error) => HttpError::internal(error),
         }
@@ -110,21 +128,42 @@ fn gone() -> FlowError {
 }
 
 impl<I: Importer> ImportFlow<'_, I> {
-    /// Checks a file. With `preview` it is kept for the next step; otherwise it is applied if nothing stands against it.
-    pub async fn begin(&self, name: &str, file: Vec<u8>, options: FileOptions) -> Result<ImportReport, FlowError> {
+    /// Returns the report with which the import of a file begins.
+    pub fn new_report(&self, name: &str, options: FileOptions) -> Result<ImportReport, FlowError> {
         options.check()?;
         let kind = self.importer.kind();
         let name: String = name.chars().filter(|letter| !letter.is_control()).take(NAME_CHARS_MAX).collect();
         let name = if name.is_empty() { format!("{}.csv", kind.name) } else { name };
         let id = Uuid::now_v7().to_string();
-        let mut report = ImportReport { id, name, options, uploaded_ms: self.now_ms, ..ImportReport::new(kind) };
+        Ok(ImportReport { id, name, options, uploaded_ms: self.now_ms, ..ImportReport::new(kind) })
+    }
 
+    /// Takes a step of an import whose file waits in the database.
+    pub async fn take(&self, id: Option<&str>, step: ImportStep) -> Result<ImportReport, FlowError> {
+        match step {
+            ImportStep::Begin { name, file, options } => {
+                let read = tokio::task::spawn_blocking(|| file.into_bytes()).await.map_err(HttpError::internal)?;
+                self.begin(&name, read.map_err(HttpError::internal)?, options).await
+            }
+            ImportStep::Recheck(options) => self.recheck(id, options).await,
+            ImportStep::Apply => self.apply(id, None).await,
+            ImportStep::ApplyWith(options) => self.apply(Some(&self.recheck(id, options).await?.id), None).await,
+            ImportStep::Discard => self.discard(id).await,
+            ImportStep::Undo => self.undo(id).await,
+        }
+    }
+
+    /// Checks a file. With `preview` it is kept for the next step; otherwise it is applied if nothing stands against it.
+    pub async fn begin(&self, name: &str, file: Vec<u8>, options: FileOptions) -> Result<ImportReport, FlowError> {
+        let mut report = self.new_report(name, options)?;
         let target = self.importer.target();
         report.is_waiting = report.options.preview;
         if report.is_waiting {
             runs::insert(&self.database.writer, &report, &target, self.who, &file).await?;
         }
-        let Some(plan) = self.check(file, &mut report).await?.filter(|_| !report.is_waiting) else { return Ok(report) };
+        let Some(plan) = self.check(SentFile::InMemory(file), &mut report).await?.filter(|_| !report.is_waiting) else {
+            return Ok(report);
+        };
         runs::insert(&self.database.writer, &report, &target, self.who, &[]).await?;
         let id = report.id.clone();
         let applied = self.carry_out(plan, report).await;
@@ -134,10 +173,10 @@ impl<I: Importer> ImportFlow<'_, I> {
         applied
     }
 
-    /// Returns the plan if the file can be applied as it is.
-    async fn check(&self, bytes: Vec<u8>, report: &mut ImportReport) -> Result<Option<I::Plan>, FlowError> {
+    /// Fills a new report, and keeps nothing. Returns the plan if the file can be applied as it is.
+    pub async fn check(&self, file: SentFile, report: &mut ImportReport) -> Result<Option<I::Plan>, FlowError> {
         let saved = mappings::of_source(&self.database.reader, &self.importer.source()).await?;
-        match self.importer.check(UploadedFile { bytes, saved }, report).await {
+        match self.importer.check(UploadedFile { file, saved }, report).await {
             Ok(_) | Err(FlowError::Invalid(_)) if report.awaits_worksheet() => {
                 report.questions.retain(|question| question.key == SHEET_QUESTION);
                 report.phase = FilePhase::Asking;
@@ -147,12 +186,22 @@ impl<I: Importer> ImportFlow<'_, I> {
                 report.phase = report.checked_phase();
                 Ok((report.phase == FilePhase::Previewed).then_some(plan))
             }
-            Err(FlowError::Invalid(invalid)) => {
-                report.fail(&invalid);
+            Err(failure @ (FlowError::Invalid(_) | FlowError::Stopped(_))) => {
+                report.failure = Some(failure.phrase(report.kind));
+                report.phase = FilePhase::Failed;
                 Ok(None)
             }
             Err(other) => Err(other),
         }
+    }
+
+    /// Applies the plan of [`ImportFlow::check`], and remembers the choice of columns. Returns what undoes it.
+    pub async fn save(&self, plan: I::Plan, report: &mut ImportReport) -> Result<Vec<u8>, FlowError> {
+        mappings::remember(&self.database.writer, &self.importer.source(), &report.id, &report.columns.mapping).await?;
+        let record = self.importer.apply(plan, report).await?;
+        report.phase = FilePhase::Done;
+        report.is_waiting = false;
+        Ok(record)
     }
 
     async fn carry_out(&self, plan: I::Plan, mut report: ImportReport) -> Result<ImportReport, FlowError> {
@@ -160,17 +209,14 @@ impl<I: Importer> ImportFlow<'_, I> {
         if !runs::claim(writer, &report, WAITING, self.now_ms).await? {
             return Err(gone());
         }
-        let record = match self.importer.apply(plan, &mut report).await {
+        let record = match self.save(plan, &mut report).await {
             Ok(record) => record,
             Err(error) => {
                 runs::release(writer, &report.id, WAITING).await?;
                 return Err(error);
             }
         };
-        report.phase = FilePhase::Done;
-        report.is_waiting = false;
         runs::finish(writer, &report, DONE, &record).await?;
-        mappings::remember(writer, &self.importer.source(), &report.id, &report.columns.mapping).await?;
         Ok(report)
     }
 
@@ -212,7 +258,7 @@ impl<I: Importer> ImportFlow<'_, I> {
     /// Checks the file of a waiting run again, with the options that `report` has.
     async fn check_stored(&self, report: &mut ImportReport) -> Result<Option<I::Plan>, FlowError> {
         let file = runs::content(&self.database.reader, &report.id).await?;
-        self.check(file, report).await
+        self.check(SentFile::InMemory(file), report).await
     }
 
     /// Returns the report of an import as it stands now. Its phase is `None` if there is no such import.

@@ -1,7 +1,8 @@
 //! The one way in which users' tables are imported: upload, columns, questions, preview, apply and undo.
 //!
 //! A feature describes its files with an [`ImportKind`] and does its part in an [`Importer`]. [`ImportFlow`] runs the
-//! steps, and each ends in an [`ImportReport`], which [`page`], [`rest`] and [`command`] show.
+//! steps, and each ends in an [`ImportReport`], which [`page`], [`rest`] and [`command`] show. Between its
+//! steps a file waits in the database, or at an [`ImportDesk`].
 //!
 //! Invariants:
 //! - IM-1 Nothing is applied while a question is open, or a row is bad and was not agreed to be skipped.
@@ -11,6 +12,7 @@
 
 mod columns;
 pub mod command;
+mod desk;
 mod flow;
 mod headings;
 mod kind;
@@ -21,6 +23,8 @@ mod question;
 mod report;
 pub mod rest;
 mod runs;
+mod sent_file;
+mod step;
 mod table;
 
 use std::sync::LazyLock;
@@ -29,6 +33,7 @@ use sha2::{Digest, Sha256};
 use web::texts::Texts;
 
 pub use columns::{ImportColumn, ImportColumns};
+pub use desk::{ClaimedStep, ImportDesk, LongImporter};
 pub use flow::{FlowError, ImportFlow, Importer};
 pub use headings::{HeadingMeaning, Headings, PatternList, heading_key, matches_pattern};
 pub use kind::{ImportKind, ImportWords, Phrase};
@@ -39,6 +44,8 @@ pub use report::{
     UndoableImport,
 };
 pub use runs::redact_runs;
+pub use sent_file::SentFile;
+pub use step::ImportStep;
 pub use table::{ImportTable, UploadedFile, first_rows};
 
 static TEXTS: LazyLock<Texts> = web::locales!("imports.ftl");

@@ -403,7 +403,7 @@ impl ImportReport {
     }
 
     /// Returns the names of the ignored columns that have a name or a value.
-    pub(crate) fn ignored_columns(&self) -> Vec<&str> {
+    pub fn ignored_columns(&self) -> Vec<&str> {
         let ignored = self.shown_columns().into_iter().map(|at| &self.columns.all[at]).filter(|it| it.field.is_none());
         ignored.map(|column| column.name.as_str()).collect()
     }

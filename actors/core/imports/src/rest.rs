@@ -11,7 +11,7 @@ use web::routes::api::{JsonResponse, JsonResult};
 use web::texts::Language;
 
 use crate::page::UploadQuery;
-use crate::{FileOptions, FlowError, ImportFlow, ImportReport, Importer};
+use crate::{FileOptions, FlowError, ImportFlow, ImportReport, ImportStep, Importer};
 
 #[derive(Deserialize)]
 struct StepQuery {
@@ -70,20 +70,11 @@ impl<I: Importer> ImportFlow<'_, I> {
 
     pub async fn answer_step(&self, step: &str, query: &FormData, others: &[&str]) -> JsonResult<ImportReport> {
         let StepQuery { id } = lenient::read(query);
-        let id = id.as_deref();
-        let outcome = match (step, FileOptions::of_query(query, &[others, &["id"]].concat())) {
-            (_, Err(invalid)) => Err(invalid.into()),
-            ("check", Ok(options)) => self.recheck(id, options).await,
-            ("apply", Ok(options)) if options != FileOptions::default() => match self.recheck(id, options).await {
-                Ok(report) => self.apply(Some(&report.id), None).await,
-                Err(error) => Err(error),
-            },
-            ("apply", _) => self.apply(id, None).await,
-            ("discard", _) => self.discard(id).await,
-            ("undo", _) => self.undo(id).await,
-            _ => Err(HttpError::not_found("The steps are check, apply, discard and undo.").into()),
+        let outcome = async {
+            let options = FileOptions::of_query(query, &[others, &["id"]].concat())?;
+            self.take(id.as_deref(), ImportStep::named(step, options)?).await
         };
-        self.answer(outcome)
+        self.answer(outcome.await)
     }
 
     fn answer(&self, outcome: Result<ImportReport, FlowError>) -> JsonResult<ImportReport> {

@@ -2,8 +2,6 @@
 
 mod header;
 
-use std::io::Write;
-
 use domain::validation::ValidationError;
 use domain::validation_error;
 use sheets::{Row, Sheet, SheetSource};
@@ -11,7 +9,7 @@ use web::http_error::HttpError;
 
 use crate::mappings::SavedMapping;
 use crate::options::SHEET_QUESTION;
-use crate::{FlowError, ImportQuestion, ImportReport, Phrase};
+use crate::{FlowError, ImportQuestion, ImportReport, Phrase, SentFile};
 
 /// The meaning of columns is judged by this many rows.
 const FIRST_ROWS_MAX: usize = 200;
@@ -19,8 +17,8 @@ const FIRST_BYTES_MAX: usize = 1 << 20;
 
 /// A file as it was sent, with what people chose for the earlier files of its source.
 pub struct UploadedFile {
-    pub bytes: Vec<u8>,
-    pub(crate) saved: Vec<SavedMapping>,
+    pub file: SentFile,
+    pub saved: Vec<SavedMapping>,
 }
 
 /// The fields of its columns are in the report.
@@ -30,13 +28,15 @@ pub struct ImportTable {
     pub first_rows: Vec<Row>,
 }
 
+fn unreadable(error: std::io::Error) -> ValidationError {
+    validation_error!("", "bad-sheet-unreadable", why = error)
+}
+
 impl ImportTable {
     fn open(file: UploadedFile, report: &mut ImportReport) -> Result<ImportTable, ValidationError> {
-        let UploadedFile { bytes, saved } = file;
-        let unreadable = |error: std::io::Error| validation_error!("", "bad-sheet-unreadable", why = error);
-        let mut on_disk = tempfile::tempfile().map_err(unreadable)?;
-        on_disk.write_all(&bytes).map_err(unreadable)?;
-        drop(bytes);
+        let UploadedFile { file, saved } = file;
+        let on_disk = file.open().map_err(unreadable)?;
+        drop(file);
 
         let is_heading = report.heading_test(&saved);
         let sheet_options = report.options.sheet_options();
@@ -63,7 +63,7 @@ impl ImportTable {
 
     /// Opens what was pasted into a form, for which no choices are remembered. It blocks.
     pub fn of_text(text: String, report: &mut ImportReport) -> Result<ImportTable, ValidationError> {
-        ImportTable::open(UploadedFile { bytes: text.into_bytes(), saved: Vec::new() }, report)
+        ImportTable::open(UploadedFile { file: SentFile::InMemory(text.into_bytes()), saved: Vec::new() }, report)
     }
 
     /// Tells whether the file names its columns. A scanner's does not.
@@ -99,6 +99,17 @@ fn ask_for_worksheet(likelier: Vec<String>, first: &SheetSource, report: &mut Im
 }
 
 impl UploadedFile {
+    /// Lets `convert` make a table of a file that may be none, on a thread that may block.
+    pub async fn converted(
+        self,
+        convert: impl FnOnce(Vec<u8>) -> Result<Vec<u8>, ValidationError> + Send + 'static,
+    ) -> Result<UploadedFile, FlowError> {
+        let UploadedFile { file, saved } = self;
+        let work = move || convert(file.into_bytes().map_err(unreadable)?);
+        let bytes = tokio::task::spawn_blocking(work).await.map_err(HttpError::internal)??;
+        Ok(UploadedFile { file: SentFile::InMemory(bytes), saved })
+    }
+
     /// Opens the file and lets `parse` read its rows, on a thread that may block.
     pub async fn read<T: Send + 'static>(
         self,

@@ -1,5 +1,7 @@
 //! Requests to somebody else's server, over HTTP or HTTPS. Redirects are not followed, and no proxy is used.
 
+pub mod public;
+
 use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -7,7 +9,7 @@ use std::time::Duration;
 use anyhow::{Context, anyhow, ensure};
 use bytes::Bytes;
 pub use hyper::Uri;
-use reqwest::{Client, Url, redirect, retry};
+use reqwest::{Client, ClientBuilder, Url, redirect, retry};
 pub use reqwest::{Method, Response, StatusCode};
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
@@ -82,7 +84,7 @@ impl HttpEndpoint {
             Some("https") => tokio::task::spawn_blocking(move || trusted.load()).await??,
             _ => RootCertStore::empty(),
         };
-        Ok(HttpEndpoint { client: client(roots, idle_max)?, url: uri.to_string().parse()? })
+        Ok(HttpEndpoint { client: client_builder(roots, idle_max)?.build()?, url: uri.to_string().parse()? })
     }
 
     /// The caller sets the deadline. A connection is used again only if the answer is read to its end.
@@ -109,7 +111,7 @@ pub async fn read_body(mut response: Response, bytes_max: usize) -> anyhow::Resu
     Ok(body)
 }
 
-fn client(roots: RootCertStore, idle_max: usize) -> anyhow::Result<Client> {
+fn client_builder(roots: RootCertStore, idle_max: usize) -> anyhow::Result<ClientBuilder> {
     let tls = ClientConfig::builder_with_provider(link::transport::tls::crypto_provider())
         .with_safe_default_protocol_versions()?
         .with_root_certificates(roots)
@@ -128,7 +130,7 @@ fn client(roots: RootCertStore, idle_max: usize) -> anyhow::Result<Client> {
     let builder = builder.tcp_keepalive(None).tcp_keepalive_interval(None).tcp_keepalive_retries(None);
     #[cfg(target_os = "linux")]
     let builder = builder.tcp_user_timeout(None);
-    Ok(builder.build()?)
+    Ok(builder)
 }
 
 /// Keeps the step that failed and its cause. The address is dropped, because its query may hold a secret.

@@ -120,6 +120,36 @@ pub struct OpeningStock {
     pub quantity: Quantity,
 }
 
+/// It is what the files of an earlier till say about stock and buying.
+#[derive(Default)]
+pub struct MovedStock {
+    /// A store has each item at most once.
+    pub counts: Vec<MovedCount>,
+    pub terms: Vec<MovedTerms>,
+}
+
+pub struct MovedCount {
+    pub store: String,
+    pub item: String,
+    pub quantity: Quantity,
+    pub cost: Option<Price>,
+}
+
+pub struct MovedTerms {
+    /// It is empty for the whole chain.
+    pub store: String,
+    pub item: String,
+    /// The supplier is a name here. What is `None` stays as it is.
+    pub terms: BuyingTerms,
+}
+
+pub struct OpenedStock {
+    /// So many counts were left out, because their stores have begun to sell and keep stock of those items.
+    pub kept: u64,
+    /// It takes the terms and the new suppliers back.
+    pub undo_record: Vec<u8>,
+}
+
 /// One unit of an item takes this much of an ingredient.
 pub struct CostedIngredient {
     pub name: String,

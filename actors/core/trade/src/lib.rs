@@ -14,6 +14,7 @@ pub mod audit;
 pub mod cash;
 mod columns;
 pub mod feed;
+pub mod past;
 pub mod punches;
 pub mod receipts;
 pub mod sales;

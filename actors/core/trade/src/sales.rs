@@ -78,6 +78,8 @@ pub async fn deposit_items(db: &dyn Executor) -> Result<DepositItems, DbErr> {
 /// Deletes the sums of a card or phone. Its receipts stay.
 pub async fn forget_customer(db: &dyn Executor, number: &str) -> Result<(), DbErr> {
     sales_customer::Entity::delete_many().filter(sales_customer::Column::Number.eq(number)).execute(db).await?;
+    let anonymise = "UPDATE past_receipt SET customer = '' WHERE customer = $1 AND customer <> ''";
+    db::sql(anonymise, [number.into()]).execute(db).await?;
     Ok(())
 }
 

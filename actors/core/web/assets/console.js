@@ -5,6 +5,8 @@ const PREVIEW_PAUSE_MS = 200;
 const PREVIEW_DEADLINE_MS = 10000;
 const COUNT_DEADLINE_MS = 10000;
 const UPLOAD_DEADLINE_MS = 600000;
+const PROGRESS_INTERVAL_MS = 1000;
+const REFUSED_FILES = "refused-files";
 
 /**
  * @template {Element} Kind
@@ -134,24 +136,51 @@ for (const form of all("form[data-preview]", HTMLFormElement)) {
 }
 
 /**
- * Sends the chosen file as it is to data-upload-to. Then it opens data-then, where an empty one means this page. Or it
- * puts the answer's value into the form's field data-fills and shows what is marked data-shown-by that field.
- * A refusal is thrown as its sentence.
+ * Sends a file as it is to data-upload-to. A refusal is thrown as its sentence.
  * @param {HTMLInputElement} chooser
  * @param {File} file
- * @returns {Promise<void>}
+ * @returns {Promise<Response>}
  */
-async function upload(chooser, file) {
-  const { uploadTo, then, fills, bytesMax, tooLarge } = chooser.dataset;
+async function send(chooser, file) {
+  const { uploadTo, bytesMax, tooLarge } = chooser.dataset;
   // A server that refuses a large body closes the connection, and the browser then hides its answer.
   if (bytesMax && file.size > Number(bytesMax)) throw new Error(tooLarge);
   const address = new URL(uploadTo ?? "", location.href);
   address.searchParams.set("name", file.name);
   const answer = await fetch(address, { method: "POST", body: file, signal: AbortSignal.timeout(UPLOAD_DEADLINE_MS) });
+  if (!answer.ok) throw new Error((await answer.json()).text);
+  return answer;
+}
+
+/**
+ * Sends the chosen files. Then it opens data-then, where an empty one means this page. Or it puts the answer's value
+ * into the form's field data-fills and shows what is marked data-shown-by that field.
+ * @param {HTMLInputElement} chooser
+ * @param {HTMLElement} refusal
+ * @returns {Promise<void>}
+ */
+async function upload(chooser, refusal) {
+  const { then, fills } = chooser.dataset;
+  const sentences = [];
+  let answer;
+  for (const file of chooser.files ?? []) {
+    refusal.textContent = chooser.multiple ? `${file.name} …` : "";
+    try {
+      answer = await send(chooser, file);
+    } catch (error) {
+      sentences.push(error instanceof Error ? error.message : String(error));
+    }
+  }
+  refusal.textContent = sentences.join(" ");
+  if (sentences.length > 0) chooser.value = "";
+  if (!answer) return;
   // The session has ended, and the page will ask to sign in.
   if (answer.redirected) return location.reload();
-  if (!answer.ok) throw new Error((await answer.json()).text);
-  if (then !== undefined) return then ? location.assign(then) : location.reload();
+  if (then !== undefined) {
+    // The next page shows the files that were taken, and why the others were not.
+    if (sentences.length > 0) sessionStorage.setItem(REFUSED_FILES, refusal.textContent);
+    return then ? location.assign(then) : location.reload();
+  }
   const field = chooser.form?.elements.namedItem(fills ?? "");
   if (!(field instanceof HTMLInputElement)) return;
   field.value = (await answer.json()).value;
@@ -161,16 +190,37 @@ async function upload(chooser, file) {
 
 for (const chooser of all("input[data-upload-to]", HTMLInputElement)) {
   const refusal = document.getElementById(`${chooser.id}-error`);
+  if (!refusal) continue;
   chooser.addEventListener("change", () => {
-    const file = chooser.files?.[0];
-    if (!file || !refusal) return;
-    refusal.textContent = "";
-    upload(chooser, file).catch((/** @type {Error} */ error) => {
-      refusal.textContent = error.message;
-      chooser.value = "";
-    });
+    upload(chooser, refusal).catch((/** @type {Error} */ error) => (refusal.textContent = error.message));
   });
+  const earlier = chooser.multiple ? sessionStorage.getItem(REFUSED_FILES) : null;
+  if (earlier === null) continue;
+  sessionStorage.removeItem(REFUSED_FILES);
+  refusal.textContent = earlier;
+  refusal.scrollIntoView({ block: "center" });
 }
+
+/**
+ * Shows how far long work has come, and loads the page again when it has ended. It outlasts a restart of the server.
+ * @param {HTMLElement} part
+ * @returns {Promise<void>}
+ */
+async function followProgress(part) {
+  const heading = part.querySelector("h2");
+  const bar = part.querySelector("progress");
+  const signal = AbortSignal.timeout(COUNT_DEADLINE_MS);
+  const answer = await fetch(part.dataset.progressFrom ?? "", { signal }).catch(() => null);
+  if (answer && (answer.status === 204 || answer.redirected || answer.status === 401)) return location.reload();
+  setTimeout(() => followProgress(part).catch(() => {}), PROGRESS_INTERVAL_MS);
+  if (!answer?.ok || !heading || !bar) return;
+  const { text, percent } = await answer.json();
+  if (heading.textContent !== text) heading.textContent = text;
+  if (percent === null) bar.removeAttribute("value");
+  else bar.value = percent;
+}
+
+for (const part of all("[data-progress-from]", HTMLElement)) followProgress(part).catch(() => {});
 
 // The browser asks before it leaves a form whose typing would be hard to repeat.
 for (const form of document.querySelectorAll("form[data-keeps-typing]")) {

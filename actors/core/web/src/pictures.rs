@@ -92,7 +92,18 @@ impl PictureLimits {
             Ok(Ok(Err(_))) | Err(_) => return Err(broken_off()),
         };
 
-        let turn = tokio::time::timeout(UPLOAD_DEADLINE, DECODING.acquire()).await.map_err(|_| broken_off())?;
+        let converted = self.read(file.into(), convert).await;
+        converted.map_err(|invalid| HttpError::against_rules(explain(l10n, &invalid)).as_json())
+    }
+
+    /// Converts a PNG or JPEG file on another thread.
+    pub async fn read<T: Send + 'static>(
+        self,
+        file: Vec<u8>,
+        convert: fn(DynamicImage) -> Result<T, ValidationError>,
+    ) -> Result<T, ValidationError> {
+        let turn = tokio::time::timeout(UPLOAD_DEADLINE, DECODING.acquire()).await;
+        let turn = turn.map_err(|_| validation_error!("", "picture-broken-off"))?;
         let converted = tokio::task::spawn_blocking(move || {
             let _turn = turn;
             match self.decode(&file) {
@@ -101,8 +112,7 @@ impl PictureLimits {
                 Err(_) => Err(validation_error!("", "bad-picture-format")),
             }
         });
-        let converted = converted.await.map_err(HttpError::internal)?;
-        converted.map_err(|invalid| HttpError::against_rules(explain(l10n, &invalid)).as_json())
+        converted.await.map_err(|_| validation_error!("", "bad-picture-format"))?
     }
 
     fn decode(self, file: &[u8]) -> Result<DynamicImage, ImageError> {

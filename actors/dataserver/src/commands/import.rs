@@ -2,19 +2,20 @@
 //!
 //! It goes through the same publisher as the page and the API, so the same rules apply.
 
+use std::fs::File;
 use std::path::PathBuf;
 
 use anyhow::{Context, anyhow, bail};
 use clap::{Args, Subcommand};
 use imports::command::{print_changes, print_diagnostics};
-use imports::{FileOptions, FilePhase, ImportReport};
+use imports::{FileOptions, FilePhase, ImportReport, ImportStep};
 use program::hq_location::HqLocation;
 use web::texts::Language;
 
 use super::publish_with;
-use crate::invalid::InvalidRecord;
+use crate::import::importer::StepRequest;
 use crate::items_in_use::ItemsInUse;
-use crate::requests::{DEFAULT_TAX, Import, ImportStep, ImportSubject, PublishError};
+use crate::requests::{DEFAULT_TAX, ImportSubject};
 
 /// The texts of mistakes serve the pages too, so they name no flags.
 const MAP_HINT: &str = "To choose a column, add --map 'COLUMN=FIELD', such as --map '#2=name' for the second.";
@@ -77,25 +78,21 @@ async fn run_step(
     source: Option<SourceFile>,
     items_in_use: Option<ItemsInUse>,
 ) -> anyhow::Result<ImportReport> {
-    publish_with(at, items_in_use, async |publisher, _| {
+    publish_with(at, items_in_use, async |_, importer| {
         // With PostgreSQL there may be no data folder on this machine.
         let folder = at.folder()?;
         let scratch = if folder.is_dir() { folder } else { std::env::temp_dir() };
         let step = match source {
             Some(SourceFile { file, options }) => {
                 let name = file.file_name().unwrap_or(file.as_os_str()).to_string_lossy().into_owned();
-                ImportStep::Begin { file, name, scratch, options }
+                let file = File::open(file).map_err(|error| anyhow!("{name} cannot be read: {error}"))?;
+                ImportStep::Begin { name, file: file.into(), options }
             }
             None => ImportStep::Undo,
         };
 
-        let outcome = publisher.import.ask_within(Import::DEADLINE, Import { subject, id: None, step }).await?;
-        if let Err(PublishError::Invalid(InvalidRecord::Row { invalid, .. })) = &outcome
-            && ["bad-no-key-column", "bad-only-column"].contains(&invalid.key)
-        {
-            eprintln!("{MAP_HINT}");
-        }
-        outcome?.await.context("the import was interrupted")
+        let started = importer.start_step(StepRequest { subject, who: String::new(), scratch, id: None, step }).await;
+        started.map_err(|error| anyhow!(error.phrase(subject.kind())))?.await.context("the import was interrupted")
     })
     .await
 }

@@ -25,6 +25,7 @@ pub(super) struct RowComparer {
     pub(super) reading: CellReader,
     pub(super) taxes: TaxReading,
     pub(super) now: DateTime<FixedOffset>,
+    pub(super) keeps_items: bool,
 }
 
 pub(super) struct ComparedBatch {
@@ -45,6 +46,8 @@ pub(super) struct ComparedItem {
     pub(super) remarks: Vec<CellRemark>,
     pub(super) tax_note: Option<TaxNote>,
     pub(super) keys: ItemKeys,
+    /// It is there if the comparer keeps items.
+    pub(super) item: Option<Box<Item>>,
 }
 
 /// What the report needs of a change. Whole items are large, and slow to free on another thread.
@@ -127,7 +130,8 @@ impl RowComparer {
         let (mut item, remarks) = self.reading.item(draft, old)?;
         let tax_note = self.taxes.set(&mut item, draft, old.is_none())?;
         let keys = ItemKeys::of(&item);
-        let compared = ComparedItem { code: item.code.0.clone(), change: None, remarks, tax_note, keys };
+        let kept = self.keeps_items.then(|| Box::new(item.clone()));
+        let compared = ComparedItem { code: item.code.0.clone(), change: None, remarks, tax_note, keys, item: kept };
         Ok((item, compared))
     }
 }

@@ -163,6 +163,12 @@ fn is_filler(row: &Row) -> bool {
     row.cells().flat_map(str::chars).all(|sign| "-–—_= %$€£₽₴".contains(sign))
 }
 
+/// A word for a missing price stays as it is.
+fn in_major_units(minor: &str) -> Result<String, ValidationError> {
+    require!(!cell::is_number(minor) || minor.parse::<i64>().is_ok(), "price", "bad-whole", given = minor);
+    Ok(minor.parse().map_or_else(|_| minor.to_owned(), |minor| Decimal::new(minor, 2).to_string()))
+}
+
 fn group_name(text: &str) -> String {
     format!("{text:.GROUP_CHARS_MAX$}")
 }
@@ -349,6 +355,9 @@ impl DraftReader {
         let fiscal = FiscalCells::of(&self.layout, row);
         let mut draft = ItemDraft { line: row.number(), code, cells, fiscal, ..ItemDraft::default() };
 
+        if let Some(price) = draft.cell_mut("price").filter(|_| self.layout.has_minor_prices) {
+            *price = in_major_units(price)?;
+        }
         self.exports.translate(&self.layout, row, &mut draft)?;
         self.read_units(row, &mut draft)?;
         self.read_taxes(row, &mut draft)?;

@@ -17,7 +17,7 @@ use super::drafts::{BY_WEIGHT, ItemDraft};
 /// The open price of an item that came without a price: the till asks for one, and never sells it for nothing.
 pub(super) const UNPRICED: [Money; 2] = [Money::from_minor(1), Money::from_minor(99_999_999)];
 /// Square and Loyverse write these for a price that is entered at the till, and suppliers for one given on request.
-const NO_PRICE: &str = "variable|переменная|змінна|call|call for price|on request|price on request|poa|n/a|\
+const NO_PRICE: &str = "-|--|–|—|variable|переменная|змінна|call|call for price|on request|price on request|poa|n/a|\
                         по запросу|цена по запросу|договорная|звоните|уточняйте|н/д|\
                         за запитом|ціна за запитом|договірна|дзвоніть|уточнюйте";
 /// With an ellipsis after them, this many characters make the longest valid name.

@@ -1,12 +1,23 @@
 //! The blocks of the last import, which the database keeps so that it can be undone.
 
 use db::{Executor, QueryExt};
+use messages::v1::catalogue::ITEMS;
 use migrations::dataserver::import_block;
 use sea_orm::{ColumnTrait, Condition, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect, Set};
+
+/// A place where blocks are kept.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum UndoShelf {
+    /// It has only the last import into this dataset.
+    Last(&'static str),
+    /// It has all that moving in has done to the items.
+    MovingIn,
+}
 
 /// Names a stored block. Import ids sort by time.
 #[derive(Clone, Debug)]
 pub(crate) struct BlockId {
+    shelf: UndoShelf,
     pub(crate) dataset: &'static str,
     pub(crate) import: String,
     pub(crate) number: i64,
@@ -20,25 +31,45 @@ struct BlockHeader {
     file: String,
 }
 
-impl BlockId {
-    /// The last block of the import that can be undone.
-    pub(crate) async fn last(db: &dyn Executor, dataset: &'static str) -> Result<Option<BlockId>, DbErr> {
+impl UndoShelf {
+    fn name(self) -> &'static str {
+        match self {
+            UndoShelf::Last(dataset) => dataset,
+            UndoShelf::MovingIn => "move_in",
+        }
+    }
+
+    pub(crate) fn first_block(self, import: &str, file: &str) -> BlockId {
+        let dataset = if self == UndoShelf::MovingIn { ITEMS } else { self.name() };
+        BlockId { shelf: self, dataset, import: import.to_owned(), number: 0, file: file.to_owned() }
+    }
+
+    pub(crate) async fn clear(self, db: &dyn Executor) -> Result<(), DbErr> {
+        let all = import_block::Entity::delete_many().filter(import_block::Column::Dataset.eq(self.name()));
+        all.execute(db).await.map(drop)
+    }
+
+    /// Returns the last block of the import that can be undone.
+    pub(crate) async fn last_block(self, db: &dyn Executor) -> Result<Option<BlockId>, DbErr> {
         use import_block::{Column, Entity};
         let last = Entity::find()
             .select_only()
             .columns([Column::ImportId, Column::Number, Column::File])
-            .filter(Column::Dataset.eq(dataset))
+            .filter(Column::Dataset.eq(self.name()))
             .order_by_desc(Column::ImportId)
             .order_by_desc(Column::Number)
             .limit(1)
             .fetch_row(db)
             .await?;
-        Ok(last.map(|BlockHeader { import_id, number, file }| BlockId { dataset, import: import_id, number, file }))
+        Ok(last
+            .map(|BlockHeader { import_id, number, file }| BlockId { number, ..self.first_block(&import_id, &file) }))
     }
+}
 
+impl BlockId {
     fn key(&self) -> Condition {
         Condition::all()
-            .add(import_block::Column::Dataset.eq(self.dataset))
+            .add(import_block::Column::Dataset.eq(self.shelf.name()))
             .add(import_block::Column::ImportId.eq(&self.import))
             .add(import_block::Column::Number.eq(self.number))
     }
@@ -52,16 +83,12 @@ impl BlockId {
             .await
     }
 
-    /// The first block of an import replaces the import before it.
     pub(crate) async fn store(&self, db: &dyn Executor, packed: &[u8]) -> Result<(), DbErr> {
-        if self.number == 0 {
-            import_block::Entity::delete_many()
-                .filter(import_block::Column::Dataset.eq(self.dataset))
-                .execute(db)
-                .await?;
+        if self.number == 0 && self.shelf != UndoShelf::MovingIn {
+            self.shelf.clear(db).await?;
         }
         let block = import_block::ActiveModel {
-            dataset: Set(self.dataset.to_owned()),
+            dataset: Set(self.shelf.name().to_owned()),
             import_id: Set(self.import.clone()),
             number: Set(self.number),
             file: Set(self.file.clone()),

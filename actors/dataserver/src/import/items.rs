@@ -1,5 +1,6 @@
 //! Compares a file of items with the catalogue: which item each row means, what changes, and what clashes.
 
+use std::cell::RefCell;
 use std::collections::HashMap;
 use std::collections::btree_map::{BTreeMap, Entry};
 use std::path::Path;
@@ -25,6 +26,7 @@ use tokio::sync::watch;
 use super::compare::{ComparedBatch, ComparedChange, ComparedItem, ComparedRow, ItemKeys, LookupNumber, RowComparer};
 use super::drafts::{DraftBatch, DraftReader, ItemDraft, MONEY_COLUMNS, code_from};
 use super::fields::{CellReader, CellRemark};
+use super::importer::RowItem;
 use super::index::KeyIndex;
 use super::layout::ImportLayout;
 use super::overridden::OverriddenPrices;
@@ -40,6 +42,8 @@ use crate::tax_classes::TaxClasses;
 
 /// Items of one file. Each takes about 80 bytes of memory during the check.
 const ITEMS_MAX: usize = 5_000_000;
+/// A move holds the items of a file in memory.
+const MOVING_ITEMS_MAX: usize = 250_000;
 /// Items that are told apart by a number after their code.
 const NAMESAKES_MAX: usize = 20;
 
@@ -51,6 +55,8 @@ pub(crate) struct FileCheck<'a> {
     pub(crate) report: &'a mut ImportReport,
     pub(crate) progress: &'a watch::Sender<ImportReport>,
     pub(crate) plan: &'a mut ImportPlan,
+    /// It gets the item of each row, of which there may be [`MOVING_ITEMS_MAX`].
+    pub(crate) row_items: Option<&'a RefCell<Vec<RowItem>>>,
 }
 
 /// The first row of the file that has a certain code.
@@ -107,9 +113,10 @@ pub(crate) async fn check(
     let mut sorter = DraftSorter::new(check.scratch);
     let barcodes = KeyIndex::new(check.scratch)?;
     let codes = KeyIndex::new(check.scratch)?;
+    let keeps_items = check.row_items.is_some();
     let mut comparison = Comparison {
         check,
-        comparer: Arc::new(RowComparer { reading, taxes, now }),
+        comparer: Arc::new(RowComparer { reading, taxes, now, keeps_items }),
         overridden: OverriddenPrices::new(db, now.naive_local()).await?,
         catalogue_is_empty,
         has_archive: datasets::version(db, ARCHIVED_ITEMS).await? > 0,
@@ -184,7 +191,7 @@ impl Comparison<'_> {
                 drafts.push(draft);
             }
         }
-        check_count("row", self.seen.len(), ITEMS_MAX)?;
+        check_count("row", self.seen.len(), if self.comparer.keeps_items { MOVING_ITEMS_MAX } else { ITEMS_MAX })?;
         Ok(drafts)
     }
 
@@ -357,7 +364,10 @@ impl Comparison<'_> {
     }
 
     fn record_item(&mut self, line: u64, compared: ComparedItem) -> Result<(), PublishError> {
-        let ComparedItem { code, change, remarks, tax_note, keys } = compared;
+        let ComparedItem { code, change, remarks, tax_note, keys, item } = compared;
+        if let Some((rows, item)) = self.check.row_items.zip(item) {
+            rows.borrow_mut().push(RowItem { line, item: *item });
+        }
         let report = &mut *self.check.report;
         let code = code.as_str();
         for CellRemark { kind, about, cell } in remarks {

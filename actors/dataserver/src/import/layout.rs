@@ -40,6 +40,8 @@ pub(crate) struct ImportLayout {
     /// The report warns of each of these columns once it has a value.
     pub(super) unread: Vec<UnreadColumn>,
     pub(super) options: Vec<OptionColumn>,
+    /// A price of 7799 means 77.99.
+    pub(super) has_minor_prices: bool,
 }
 
 impl ImportLayout {

@@ -41,7 +41,7 @@ pub(crate) struct PreparedHistory {
 }
 
 #[derive(Debug)]
-pub(crate) struct ImportPlan {
+pub struct ImportPlan {
     /// The dataset's version before the comparison. While it holds, the edits need no merge.
     pub(crate) version: u64,
     file: File,

@@ -22,9 +22,10 @@ use tokio::sync::watch;
 use uuid::Uuid;
 use web::texts::Language;
 
+use super::history::UndoShelf;
 use super::plan::ImportPlan;
 use crate::browse;
-use crate::publisher::imports::apply_plan;
+use crate::publisher::imports::BlockFeeder;
 use crate::publisher::{CataloguePublisher, PublisherPorts};
 use crate::requests::{ImportSubject, PublishError, PutBarcodeRules};
 
@@ -47,7 +48,7 @@ pub struct RecordOptions {
     pub owns_barcode_rules: bool,
 }
 
-/// Hands records to a publisher.
+/// Hands records and files to a publisher.
 #[derive(Clone)]
 pub struct RecordImporter {
     pub(crate) ports: PublisherPorts,
@@ -75,7 +76,7 @@ impl RecordImporter {
         options: &RecordOptions,
     ) -> anyhow::Result<ImportCounts> {
         let database = &self.ports.database;
-        let current = self.ports.imports.borrow().clone();
+        let current = self.progress().borrow().clone();
         anyhow::ensure!(options.preview || !current.phase.is_running(), PublishError::Busy(current.name));
 
         let version = datasets::version(&database.reader, subject.dataset()).await?;
@@ -97,8 +98,12 @@ impl RecordImporter {
         let mut report = ImportReport::new(subject.kind());
         report.id = Uuid::now_v7().to_string();
         report.name.clone_from(&options.name);
-        let (imports, mut progress) = watch::channel(report);
-        let applying = apply_plan(PublisherPorts { imports, ..self.ports.clone() }, &self.publisher, subject, plan);
+        let (sender, mut progress) = watch::channel(report.clone());
+        let applying = async move {
+            let shelf = UndoShelf::Last(subject.dataset());
+            let feeder = BlockFeeder { catalogue: self, shelf, author: "", progress: &sender };
+            feeder.apply(plan, &mut report).await.map(|()| report)
+        };
         let reporting = async {
             let mut reported = 0;
             while progress.changed().await.is_ok() {

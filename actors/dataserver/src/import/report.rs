@@ -3,7 +3,7 @@
 use std::fmt::Display;
 
 use domain::validation::ValidationError;
-use imports::{ChangedField, ChangedRow, FilePhase, ImportReport};
+use imports::{ChangedField, ChangedRow, ImportReport};
 use serde::Serialize;
 use serde_json::{Value, json};
 use tokio::sync::watch;
@@ -38,11 +38,6 @@ pub(super) fn remark(report: &mut ImportReport, kind: &'static str, about: &str,
 pub(super) fn refuse(report: &mut ImportReport, line: u64, invalid: ValidationError) {
     let row = InvalidRecord::Row { file: report.name.clone(), line, invalid };
     report.refuse_as(line, |words| row.message(&words.l10n));
-}
-
-pub(crate) fn fail(report: &mut ImportReport, failure: &InvalidRecord) {
-    report.failure = Some(report.kind.phrase(|words| failure.message(&words.l10n)));
-    report.phase = FilePhase::Failed;
 }
 
 /// Tells those who watch the import how much of the file has been read.

@@ -12,7 +12,7 @@ use crate::publisher::CataloguePublisher;
 use crate::publisher::edits::{EditRow, RowEdit, RowVersion};
 use crate::publisher::log::OnBehalfOf;
 use crate::requests::{
-    Import, PublishError, PublishSummary, PutBarcodeRules, PutItems, PutOperators, PutTillSettings, RemoveItems,
+    PublishError, PublishSummary, PutBarcodeRules, PutItems, PutOperators, PutTillSettings, RemoveItems,
     RemoveOperators, RemoveTillSettings,
 };
 
@@ -26,8 +26,6 @@ pub struct PublisherHandle {
     pub remove_operators: ActorRef<RemoveOperators>,
     pub put_till_settings: ActorRef<PutTillSettings>,
     pub remove_till_settings: ActorRef<RemoveTillSettings>,
-    pub import: ActorRef<Import>,
-    pub import_by: ActorRef<OnBehalfOf<Import>>,
     pub edit_row: ActorRef<OnBehalfOf<EditRow>>,
 }
 
@@ -41,8 +39,6 @@ impl PublisherHandle {
             remove_operators: publisher.reference(),
             put_till_settings: publisher.reference(),
             remove_till_settings: publisher.reference(),
-            import: publisher.reference(),
-            import_by: publisher.reference(),
             edit_row: publisher.reference(),
         }
     }
@@ -84,7 +80,7 @@ pub(super) fn http_result<T>(
         PublishError::Invalid(invalid) => invalid.refusal(l10n),
         PublishError::Refused(text) => HttpError::against_rules(text),
         PublishError::TooMany { .. } => HttpError::too_large(error.to_string()),
-        PublishError::Busy(file) => HttpError::busy(l10n.tr_with("import-busy", [("file", file.into())])),
+        PublishError::Busy(_) => HttpError::busy(error.to_string()),
         PublishError::NotStored(cause) => HttpError::internal(cause),
     })
 }

@@ -3,44 +3,36 @@
 mod report;
 mod rest;
 
-use imports::page::{ImportAction, ImportStepForm, UploadQuery};
-use serde::Deserialize;
 use std::time::Duration;
-use web::forms::lenient::{self, Lenient};
 
 use actix_web::web::{Payload, Query};
 use actix_web::{HttpRequest, HttpResponse};
 use askama::Template;
 use domain::validation::ValidationError;
-use futures_util::StreamExt;
-use imports::{FileOptions, FlowError, ImportReport};
-use sheets::FILE_BYTES_MAX;
-use tempfile::{NamedTempFile, TempPath};
-use tokio::io::AsyncWriteExt;
-use tokio::sync::oneshot;
+use imports::page::{ImportAction, ImportStepForm, UploadQuery};
+use imports::{FileOptions, FlowError, ImportReport, ImportStep, SentFile};
+use serde::Deserialize;
+use tokio::task::JoinHandle;
 use web::body::FormBody;
 use web::forms::FormData;
+use web::forms::lenient::{self, Lenient};
 use web::http_error::{HttpError, HttpResult};
 use web::live::Fragment;
 use web::page::Page;
 use web::page_layout::redirect;
 use web::rights::{ChangeCatalogue, ChangePeople, RequiredRight};
-use web::routes::announces_more_than;
 use web::routes::{GuardedRoute, get, post};
 use web::texts::Localizer;
 
-use super::changes::http_result;
 use super::{CatalogueState, catalogue, failed, people};
-use crate::import::history::BlockId;
-use crate::publisher::log::OnBehalfOf;
-use crate::requests::{DEFAULT_TAX, Import, ImportStep, ImportSubject};
+use crate::import::history::{BlockId, UndoShelf};
+use crate::import::importer::StepRequest;
+use crate::requests::{DEFAULT_TAX, ImportSubject};
 
 pub const PATH: &str = "/catalogue/import";
 pub const PEOPLE: &str = "/tills/import";
-/// File names are cut to this length in messages.
-const NAME_CHARS_MAX: usize = 80;
-/// An upload that sends nothing for this long is given up.
-const SILENCE_MAX: Duration = Duration::from_secs(60);
+/// Opening a large workbook takes seconds.
+const OPENING_TIMEOUT: Duration = Duration::from_secs(60);
 /// A step that ends within this time is shown as ended; a longer one is followed live.
 const PAGE_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -90,8 +82,12 @@ pub(super) fn routes<R: ImportRight>() -> Vec<GuardedRoute> {
 }
 
 /// Imports of items and of cashiers need different rights, so the report of the other kind is shown as empty.
-fn visible_report<R: ImportRight>(current: &ImportReport) -> ImportReport {
-    if R::SUBJECT.is_of(current) { current.clone() } else { ImportReport::new(R::SUBJECT.kind()) }
+fn visible_report<R: ImportRight>(page: &Page<R, CatalogueState>) -> ImportReport {
+    page.importer.ports.desk.report(R::SUBJECT.kind())
+}
+
+async fn last_block<R: ImportRight>(page: &Page<R, CatalogueState>) -> Result<Option<BlockId>, HttpError> {
+    UndoShelf::Last(R::SUBJECT.dataset()).last_block(&page.reader).await.map_err(failed)
 }
 
 /// Reads the options of a request, which may also have the parameters in `others`.
@@ -126,61 +122,24 @@ async fn start_step<R: ImportRight>(
     l10n: &Localizer,
     id: Option<String>,
     step: ImportStep,
-) -> Result<oneshot::Receiver<ImportReport>, HttpError> {
-    let import = OnBehalfOf { author: page.principal.name.clone(), message: Import { subject: R::SUBJECT, id, step } };
-    http_result(l10n, page.change.import_by.ask_within(Import::DEADLINE, import).await)
+) -> Result<JoinHandle<ImportReport>, HttpError> {
+    let who = page.principal.name.clone();
+    let request = StepRequest { subject: R::SUBJECT, who, scratch: page.data.to_path_buf(), id, step };
+    page.importer.start_step(request).await.map_err(|error| error.refusal(R::SUBJECT.kind(), l10n.language()))
 }
 
-/// Saves the upload and starts importing it. The temporary file is unlinked on return; the import has it open by then.
 async fn start_import<R: ImportRight>(
     page: &Page<R, CatalogueState>,
     l10n: &Localizer,
     request: HttpRequest,
     query: Query<FormData>,
     body: Payload,
-) -> Result<oneshot::Receiver<ImportReport>, HttpError> {
+) -> Result<JoinHandle<ImportReport>, HttpError> {
     let options = parse_options::<R>(l10n, &query, &[DEFAULT_TAX])?;
-    let path = save_upload(page, l10n, &request, body).await?;
-
+    let file = SentFile::receive(l10n, &page.data, &request, body).await?;
     let UploadQuery { name } = lenient::read(&query);
-    let name: String = name.chars().filter(|c| !c.is_control()).take(NAME_CHARS_MAX).collect();
     let name = if name.is_empty() { format!("{}.csv", R::SUBJECT.dataset()) } else { name };
-    let step = ImportStep::Begin { file: path.to_path_buf(), name, scratch: page.data.to_path_buf(), options };
-    start_step(page, l10n, None, step).await
-}
-
-async fn save_upload(
-    catalogue: &CatalogueState,
-    l10n: &Localizer,
-    request: &HttpRequest,
-    mut body: Payload,
-) -> Result<TempPath, HttpError> {
-    let too_large =
-        || HttpError::too_large(l10n.tr_with("import-too-large", [("limit", (FILE_BYTES_MAX >> 20).into())]));
-    if announces_more_than(request, FILE_BYTES_MAX) {
-        return Err(too_large());
-    }
-
-    let failed = |error: std::io::Error| HttpError::internal(format!("upload not stored: {error}"));
-    let broken_off = |why: String| HttpError::bad_request(l10n.tr_with("import-broken-off", [("why", why.into())]));
-    let (file, path) = NamedTempFile::with_prefix_in("import-", &*catalogue.data).map_err(failed)?.into_parts();
-    let mut file = tokio::fs::File::from_std(file);
-    let mut bytes = 0;
-    while let Some(chunk) =
-        tokio::time::timeout(SILENCE_MAX, body.next()).await.map_err(|error| broken_off(error.to_string()))?
-    {
-        let chunk = chunk.map_err(|error| broken_off(error.to_string()))?;
-        bytes += chunk.len() as u64;
-        if bytes > FILE_BYTES_MAX {
-            return Err(too_large());
-        }
-        file.write_all(&chunk).await.map_err(failed)?;
-    }
-    file.flush().await.map_err(failed)?;
-    if bytes == 0 {
-        return Err(HttpError::bad_request(l10n.tr("import-empty")));
-    }
-    Ok(path)
+    start_step(page, l10n, None, ImportStep::Begin { name, file, options }).await
 }
 
 #[derive(Template)]
@@ -199,8 +158,8 @@ struct ImportTemplate<'a> {
 async fn render<R: ImportRight>(page: &Page<R, CatalogueState>, refusal: Option<HttpError>) -> HttpResult {
     let l10n = &page.l10n;
     let subject = R::SUBJECT.kind().name;
-    let last = BlockId::last(&page.reader, R::SUBJECT.dataset()).await.map_err(failed)?;
-    let current = visible_report::<R>(&page.imports.borrow());
+    let last = last_block(page).await?;
+    let current = visible_report(page);
     let body = ImportTemplate {
         l10n,
         refusal: refusal.as_ref().map(|refusal| refusal.message(l10n)),
@@ -229,7 +188,20 @@ async fn upload<R: ImportRight>(
     body: Payload,
 ) -> HttpResult {
     // The page's script sends the file and shows the sentence.
-    start_import(&page, &page.l10n, request, query, body).await.map_err(HttpError::as_json)?;
+    let outcome = start_import(&page, &page.l10n, request, query, body).await.map_err(HttpError::as_json)?;
+    let mut progress = page.importer.progress().subscribe();
+    let ended = tokio::select! {
+        ended = outcome => ended.ok(),
+        _ = progress.wait_for(|report| report.phase.is_running() && !report.source.is_empty()) => None,
+        () = tokio::time::sleep(OPENING_TIMEOUT) => None,
+    };
+    // A preview goes on with columns that cannot be used, so that the visitor can map them.
+    if let Some(report) = ended.filter(|report| report.rows == 0 && (!report.is_waiting || report.source.is_empty()))
+        && let Some(failure) = &report.failure
+    {
+        page.importer.ports.desk.forget(&report.id);
+        return Err(HttpError::against_rules(failure.in_language(page.l10n.language())).as_json());
+    }
     Ok(HttpResponse::Accepted().finish())
 }
 
@@ -242,14 +214,14 @@ async fn step<R: ImportRight>(page: Page<R, CatalogueState>, FormBody(mut form):
     // A browser leaves out a box that is not ticked, but a program may say "false".
     form.retain(|(name, value)| name != "skip_bad" || sheets::cell::flag(value) == Ok(true));
     let form = Lenient::<ImportStepForm>::from(form);
-    let shown = visible_report::<R>(&page.imports.borrow());
+    let shown = visible_report(&page);
     let options = with_default_tax::<R>(&page.l10n, imports::page::options_of(&shown, &form), &form.pairs)?;
     // A program names the import as `id` and sends no options with "apply". The page sends all that it shows.
     let step = match form.action {
         ImportAction::Discard => ImportStep::Discard,
         ImportAction::Undo => ImportStep::Undo,
         ImportAction::Apply if form.import.is_none() || options == shown.options => ImportStep::Apply,
-        _ => ImportStep::Recheck(FileOptions { preview: true, ..options }),
+        _ => ImportStep::Recheck(options),
     };
     let NamedImport { id } = lenient::read(&form.pairs);
     match start_step(&page, &page.l10n, Some(form.value.import.unwrap_or(id)), step).await {
@@ -262,9 +234,11 @@ async fn step<R: ImportRight>(page: Page<R, CatalogueState>, FormBody(mut form):
 }
 
 async fn live<R: ImportRight>(page: Page<R, CatalogueState>) -> HttpResult {
-    let last = BlockId::last(&page.reader, R::SUBJECT.dataset()).await.map_err(failed)?;
-    page.stream(page.imports.clone(), move |l10n, current| {
-        let html = report::html(l10n, visible_report::<R>(current), last.as_ref(), R::STEP).unwrap_or_default();
+    let last = last_block(&page).await?;
+    let kind = R::SUBJECT.kind();
+    page.stream(page.importer.progress().subscribe(), move |l10n, current| {
+        let visible = if current.kind.name == kind.name { current.clone() } else { ImportReport::new(kind) };
+        let html = report::html(l10n, visible, last.as_ref(), R::STEP).unwrap_or_default();
         vec![Fragment { name: "import", html }]
     })
 }

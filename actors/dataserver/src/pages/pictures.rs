@@ -29,8 +29,7 @@ use crate::pictures::ItemPicture;
 use crate::publisher::edits::RowEdit;
 
 pub(super) const REMOVE: &str = "/catalogue/picture/remove";
-/// They admit a phone's photo of 50 megapixels.
-pub(super) const LIMITS: PictureLimits = PictureLimits { megabytes: 20, side_pixels: 8_200 };
+pub(super) const LIMITS: PictureLimits = ItemPicture::LIMITS;
 
 type EditorPage = Page<ChangeCatalogue, CatalogueState>;
 

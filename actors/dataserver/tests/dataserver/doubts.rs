@@ -1,8 +1,7 @@
 //! Rival columns, ignored columns, damaged numbers and currencies: nothing doubtful goes in without a word.
 
-use dataserver::requests::ImportStep;
 use dataserver::requests::ImportSubject::Items;
-use imports::{FileOptions, FilePhase};
+use imports::{FileOptions, FilePhase, ImportStep};
 
 use crate::other_systems::imports_as;
 use crate::{at_hq, notes};
@@ -50,7 +49,7 @@ async fn the_answer_about_a_column_is_used_and_remembered() {
     at_hq(async |hq| {
         hq.import(b"SKU,Name,Price [A],Price [B]\n1,Tea,2,3\n", false).await;
         let options = FileOptions { answer: vec!["column:price=#4".to_owned()], ..FileOptions::default() };
-        assert_eq!(hq.step(Items, ImportStep::Recheck(options)).await.unwrap().phase, FilePhase::Done);
+        assert_eq!(hq.step(Items, ImportStep::ApplyWith(options)).await.unwrap().phase, FilePhase::Done);
         hq.load("SKU,Name,Price [A],Price [B]\n2,Jam,4,5\n").await;
         assert_eq!(Vec::from_iter(hq.items().await.iter().map(|item| item.price.to_string())), ["3.00", "5.00"]);
     })
@@ -150,6 +149,32 @@ async fn any_currency_is_read_while_the_business_has_none() {
             hq.import(format!("{header}\nD,Nut,12 PCS,0\nE,Egg,ARS -1,0\n").as_bytes(), false).await.bad_rows,
             2
         );
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn prices_and_names_under_unknown_headings_are_asked_for_and_cents_are_not_taken_for_dollars() {
+    at_hq(async |hq| {
+        let open = |report: &imports::ImportReport| {
+            let question = report.questions.iter().find(|question| question.is_open()).unwrap();
+            format!("{} {}", question.key, question.choices[0].label)
+        };
+        let answering = async |answers: &[&str]| {
+            let options = FileOptions { answer: answers.iter().map(ToString::to_string).collect(), ..Default::default() };
+            hq.step(Items, ImportStep::ApplyWith(options)).await.unwrap()
+        };
+        let file = "Upc,Department,qty,size,cents,Name\n036000291452,Whiskey,1,750,7799,Rye\n,Wine,2,375,-,Port\n,Wine,2,375,900,Red\n,Wine,2,375,9000,Rose\n,Wine,2,375,9500,Sec\n";
+        assert_eq!(open(&hq.import(file.as_bytes(), false).await), "column:price cents");
+        assert_eq!(open(&answering(&["column:price=#5"]).await), "price-unit 90.00");
+        assert_eq!(answering(&["column:price=#5", "price-unit=minor"]).await.phase, FilePhase::Done);
+        let items = hq.items().await;
+        assert_eq!([items[0].price.to_string(), items[1].price.to_string()], ["77.99", "0.00"]);
+        assert!(items[1].open_price.is_some());
+
+        let nameless = hq.import(b"SKU,Kind,Wording,Price\nA,Food,Green tea,2\nB,Food,Plum jam,3\n", false).await;
+        assert_eq!(open(&nameless), "column:name Wording");
+        assert_eq!(hq.load("Name,Department,Shelf\nRye,Spirits,12\n").await.updated, 1, "a known item needs no price");
     })
     .await;
 }

@@ -213,7 +213,7 @@ async fn the_report_says_where_stock_is_entered() {
     at_hq(async |hq| {
         let view = hq.load("code,name,price,vat,stock,cost\nA,Tea,3,20,5,1\n").await;
         assert_eq!(notes(&view), ["stock-columns: stock; cost"]);
-        assert!(json!(view.notes).to_string().contains("upload this same file to a stocktake (Stock → Documents)"));
+        assert!(json!(view.notes).to_string().contains("add this file under Settings → Move in"));
     })
     .await;
 }

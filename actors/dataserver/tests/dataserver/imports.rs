@@ -1,7 +1,7 @@
 //! Files of items.
 
 use dataserver::browse;
-use dataserver::requests::{Import, ImportStep, ImportSubject, PutItems};
+use dataserver::requests::{ImportSubject, PutItems};
 use domain::vat::VatRate;
 use imports::{FileOptions, FilePhase};
 use messages::v1::catalogue::{ITEMS, Item, Unit};
@@ -106,16 +106,8 @@ async fn a_file_without_our_columns_is_refused_at_once() {
             ("code,colour\n", "items.csv:1 code: no other column is known: rename the others, or map them to fields"),
             ("", "items.csv: the file is empty"),
         ] {
-            assert_eq!(
-                hq.step(ImportSubject::Items, hq.file(text, FileOptions::default())).await.unwrap_err(),
-                sentence
-            );
+            assert_eq!(hq.import(text.as_bytes(), false).await.failure.unwrap().to_string(), sentence);
         }
-        let scratch = hq.folder.path().to_owned();
-        let name = "nowhere.csv".to_owned();
-        let begin = ImportStep::Begin { file: scratch.join(&name), name, scratch, options: FileOptions::default() };
-        let refused = hq.step(ImportSubject::Items, begin).await;
-        assert_eq!(refused.unwrap_err(), "nowhere.csv cannot be read: No such file or directory (os error 2)");
     })
     .await;
 }
@@ -126,12 +118,12 @@ async fn a_price_by_hand_does_not_wait_for_a_long_import() {
     at_hq(async |hq| {
         let rows: String = (0..20_000).map(|n| format!("I{n:05},Item {n},1.00,22\n")).collect();
         let step = hq.file(format!("code,name,price,vat\n{rows}"), FileOptions::default());
-        let import = Import { subject: ImportSubject::Items, id: None, step };
-        hq.ask(import.clone()).await.unwrap();
-        assert_eq!(hq.ask(import).await.unwrap_err().to_string(), "items.csv is being imported: wait until it ends");
+        let running = hq.start_step(ImportSubject::Items, None, step.clone()).await.unwrap();
+        let busy = hq.step(ImportSubject::Items, step).await.unwrap_err();
+        assert_eq!(busy, "Items.csv is being imported: wait until it ends.");
         assert_eq!(hq.ask(PutItems { items: vec![item("BY-HAND", 100)] }).await.unwrap().changed, 1);
-        assert!(hq.imports.borrow().phase.is_running());
-        let view = hq.imports.wait_for(|view| !view.phase.is_running()).await.unwrap().clone();
+        assert!(hq.importer.progress().borrow().phase.is_running());
+        let view = running.await.unwrap();
         assert_eq!((view.phase, view.changed), (FilePhase::Done, 20_000));
 
         let first = browse::items(&hq.database.reader, "I000", "", None, 50).await.unwrap();

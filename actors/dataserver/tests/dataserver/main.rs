@@ -19,9 +19,11 @@ mod variants;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use ::imports::{FileNote, FileOptions, FilePhase, ImportReport};
+use ::imports::{FileNote, FileOptions, FilePhase, ImportReport, ImportStep, SentFile};
+use dataserver::import::importer::StepRequest;
+use dataserver::import::records::RecordImporter;
 use dataserver::publisher::CataloguePublisher;
-use dataserver::requests::{Import, ImportStep, ImportSubject, PublishError, PublishSummary};
+use dataserver::requests::{ImportSubject, PublishError, PublishSummary};
 use db::database::Database;
 use db::scratch;
 use domain::ids::ItemCode;
@@ -33,15 +35,14 @@ use messages::v1::catalogue::Item;
 use runtime::actor::Handle;
 use runtime::clock::Clock;
 use runtime::node::{ChildRef, Node, Tree};
-use tokio::sync::watch;
-use tokio::task::LocalSet;
+use tokio::task::{JoinHandle, LocalSet};
 
 struct Hq {
     folder: tempfile::TempDir,
     database: Database,
     clock: Clock,
     publisher: ChildRef<CataloguePublisher>,
-    imports: watch::Receiver<ImportReport>,
+    importer: RecordImporter,
     rings: Arc<AtomicU64>,
     node: Node,
 }
@@ -57,9 +58,9 @@ impl Hq {
             counter.fetch_add(1, Ordering::Relaxed);
         });
         let mut tree = Tree::new("hq");
-        let (publisher, imports) = dataserver::tree::publisher(&mut tree, &database, &clock, bell, None);
+        let (publisher, importer) = dataserver::tree::publisher(&mut tree, &database, &clock, bell, None);
         let node = tree.start().await;
-        Hq { folder, database, clock, publisher, imports, rings, node }
+        Hq { folder, database, clock, publisher, importer, rings, node }
     }
 
     async fn ask<M>(&self, message: M) -> M::Result
@@ -72,17 +73,22 @@ impl Hq {
     }
 
     fn file(&self, text: impl AsRef<[u8]>, options: FileOptions) -> ImportStep {
-        let scratch = self.folder.path().to_owned();
-        let name = "items.csv".to_owned();
-        let file = scratch.join(&name);
-        std::fs::write(&file, text).unwrap();
-        ImportStep::Begin { file, name, scratch, options }
+        ImportStep::Begin { name: "items.csv".to_owned(), file: SentFile::InMemory(text.as_ref().to_vec()), options }
+    }
+
+    async fn start_step(
+        &self,
+        subject: ImportSubject,
+        id: Option<String>,
+        step: ImportStep,
+    ) -> Result<JoinHandle<ImportReport>, String> {
+        let request = StepRequest { subject, who: String::new(), scratch: self.folder.path().to_owned(), id, step };
+        self.importer.start_step(request).await.map_err(|error| error.phrase(subject.kind()).to_string())
     }
 
     /// The outcome, or the sentence with which the step was refused.
     async fn step(&self, subject: ImportSubject, step: ImportStep) -> Result<ImportReport, String> {
-        let outcome = self.ask(Import { subject, id: None, step }).await.map_err(|error| error.to_string())?;
-        Ok(outcome.await.unwrap())
+        Ok(self.start_step(subject, None, step).await?.await.unwrap())
     }
 
     async fn import(&self, text: &[u8], skip_bad: bool) -> ImportReport {
@@ -106,7 +112,7 @@ impl Hq {
     /// Replace the publisher by a new one on the same database.
     async fn restart(&mut self) {
         let mut tree = Tree::new("hq");
-        (self.publisher, self.imports) =
+        (self.publisher, self.importer) =
             dataserver::tree::publisher(&mut tree, &self.database, &self.clock, Arc::new(|| ()), None);
         std::mem::replace(&mut self.node, tree.start().await).shutdown().await;
     }

@@ -1,7 +1,7 @@
 //! People at the tills.
 
 use dataserver::publisher::edits::{EditRow, RowEdit, RowVersion};
-use dataserver::requests::{ImportStep, ImportSubject, NewOperator, PutOperators, RemoveOperators};
+use dataserver::requests::{ImportSubject, NewOperator, PutOperators, RemoveOperators};
 use dataserver::{browse, pin};
 use domain::ids::OperatorNumber;
 use imports::FileOptions;
@@ -152,7 +152,7 @@ async fn a_file_of_cashiers_loses_no_tax_number_without_a_warning() {
         assert_eq!(stored().await, all);
         assert_eq!(import("number,tax_number\n1,\n").await, ["cleared tax_number: 1"]);
         assert_eq!(stored().await[0], "");
-        hq.step(ImportSubject::Cashiers, ImportStep::Undo).await.unwrap();
+        hq.step(ImportSubject::Cashiers, imports::ImportStep::Undo).await.unwrap();
         assert_eq!(stored().await, all);
     })
     .await;

@@ -142,7 +142,9 @@ async fn an_item_without_a_price_is_priced_at_the_till_until_a_price_comes() {
 #[tokio::test]
 async fn a_known_name_with_another_unit_is_ignored() {
     at_hq(async |hq| {
-        let view = hq.load("Код;Товар;Цена (опт);НДС, руб.;Тара, г;Срок годности, мес.\n1;Сыр;90;9;15;6\n").await;
+        let file = "Код;Товар;Цена (опт);НДС, руб.;Тара, г;Срок годности, мес.\n1;Сыр;90;9;15;6\n";
+        let view = hq.import(file.as_bytes(), false).await;
+        assert_eq!(view.questions[0].key, "column:price");
         assert_eq!(view.columns.all.iter().filter_map(|column| column.field).collect::<Vec<_>>(), ["code", "name"]);
     })
     .await;

@@ -7,7 +7,7 @@ use std::time::Duration;
 use chrono::{DateTime, FixedOffset, NaiveDateTime, TimeDelta};
 use dataserver::browse;
 use dataserver::import::records::{RecordImporter, RecordOptions};
-use dataserver::requests::{ImportStep, ImportSubject, PutItems, RemoveItems};
+use dataserver::requests::{ImportSubject, PutItems, RemoveItems};
 use domain::item::Item;
 use domain::money::Price;
 use domain::vat::VatRate;
@@ -169,7 +169,7 @@ async fn edits_by_hand_and_undo_hold_when_prices_come_due() {
         hq.send(&["A", "B", "C", "D", "E"].map(|code| regular(code, 50))).await;
         hq.send(&["A", "B", "C", "D"].map(|code| set(code, 40, 0, Some(2)))).await;
         hq.send(&[regular("C", 1), ImportRecord::RemoveItem { code: "D".into() }, set("E", 1, 1, None)]).await;
-        hq.step(ImportSubject::Items, ImportStep::Undo).await.unwrap();
+        hq.step(ImportSubject::Items, imports::ImportStep::Undo).await.unwrap();
         let items = hq.items().await;
         hq.ask(PutItems { items: vec![Item { price: Price::from_minor(44), ..items[0].clone() }] }).await.unwrap();
         hq.ask(RemoveItems { codes: vec![items[1].code.clone()] }).await.unwrap();

@@ -1,11 +1,11 @@
 //! Partial files, previews, undo, own mappings, the export, and files of cashiers.
 
 use dataserver::requests::ImportSubject::{Cashiers, Items};
-use dataserver::requests::{Import, ImportStep, PutItems, RemoveItems};
+use dataserver::requests::{PutItems, RemoveItems};
 use dataserver::{browse, export, pin};
 use domain::item::{FIELDS, Item};
 use domain::money::Price;
-use imports::{FileOptions, FilePhase};
+use imports::{FileOptions, FilePhase, ImportStep};
 use messages::v1::catalogue::{ITEMS, OperatorRole};
 use serde_json::json;
 use sheets::write::SheetFormat;
@@ -82,7 +82,7 @@ async fn a_preview_shows_changes_and_doubts_and_saves_nothing_until_applied() {
         );
         assert_eq!(json!(view.changes[1].fields[1]), json!({"field": "price", "old": "99.00", "new": "990.00"}));
         assert_eq!(json!(view.columns.all[6]), json!({"name": "supplier", "field": null}));
-        assert!(hq.ask(Import { subject: Items, id: Some(replaced.id), step: ImportStep::Apply }).await.is_err());
+        assert!(hq.start_step(Items, Some(replaced.id), ImportStep::Apply).await.is_err());
         assert!(hq.step(Cashiers, ImportStep::Apply).await.is_err());
         assert_eq!(hq.versions(ITEMS).await, 3);
 

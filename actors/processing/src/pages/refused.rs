@@ -17,7 +17,7 @@ use crate::machine::root::{DeskError, PeopleError};
 use crate::machine::wire::NUMBER_BYTES_MAX;
 use crate::rules::ledger::ResultCode;
 
-pub(super) trait LocalizedReason {
+pub(crate) trait LocalizedReason {
     fn message(&self, l10n: &Localizer) -> String;
 
     /// Names the field of the form that is at fault. It is empty if no single field is.

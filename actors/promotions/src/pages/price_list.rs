@@ -121,10 +121,10 @@ impl Importer for PriceListImporter<'_> {
         &PRICE_LIST
     }
 
-    async fn check(&self, mut file: UploadedFile, report: &mut ImportReport) -> Result<Vec<PriceRow>, FlowError> {
+    async fn check(&self, file: UploadedFile, report: &mut ImportReport) -> Result<Vec<PriceRow>, FlowError> {
         let db = &self.book.database.reader;
         let currency = self.book.directory().currency().map(|currency| currency.code.as_str());
-        file.bytes = lines::with_separator(std::mem::take(&mut file.bytes));
+        let file = file.converted(|bytes| Ok(lines::with_separator(bytes))).await?;
         let reading = file.read(report, move |table, report| {
             let decimals = table.sheet.decimals();
             Ok((lines::of_table(table, report, currency)?, decimals))

@@ -107,3 +107,4 @@ column-way = Named way to pay
 z-report-title = Z report { $number }
 column-retendered = Correction
 retendered-note = It only corrects how a sale was paid
+purchases-earlier-till = Earlier till

@@ -107,3 +107,4 @@ column-way = Свой способ оплаты
 z-report-title = Z-отчёт { $number }
 column-retendered = Исправление
 retendered-note = Он лишь исправляет способ оплаты продажи
+purchases-earlier-till = Прежняя касса

@@ -107,3 +107,4 @@ column-way = Власний спосіб оплати
 z-report-title = Z-звіт { $number }
 column-retendered = Виправлення
 retendered-note = Він лише виправляє спосіб оплати продажу
+purchases-earlier-till = Попередня каса

@@ -151,3 +151,4 @@ bad-new-item-rate = type the rate of VAT at which you will sell the new item
 bad-new-item-class = type the new item's rate of VAT, or one of your tax classes: { $known }
 bad-new-item-code = a new item would get the code "{ $given }", which one of your items has: match the line to an item instead
 bad-new-item-twice = line { $line } adds the same item with another name, price, group or tax: make them agree, or correct the article in the file
+import-ask-rivals = { $row }: the barcode leads to “{ $ours }”, but the code to “{ $rival }”. To take the second, type its code.

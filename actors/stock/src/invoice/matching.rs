@@ -6,7 +6,7 @@ use db::Executor;
 use domain::item::{CODE_CHARS_MAX, Item};
 use domain::quantity::Quantity;
 use domain::stock::document::{StockDocument, StockDocumentKind};
-use domain::text::name_form;
+use domain::text::{is_same_name, name_form};
 use domain::validation::ValidationError;
 use domain::validation_error;
 use imports::{FileOptions, ImportQuestion, ImportReport, LISTED_MAX, QuestionInput};
@@ -46,6 +46,8 @@ pub(super) struct MatchedRow {
     pub(super) is_new_item: bool,
     /// The row's article is the code of an item of ours that may be another one.
     is_doubtful: bool,
+    /// The row's own code leads to this item, and its barcode to `item`.
+    rival: Option<String>,
 }
 
 impl MatchedRow {
@@ -64,6 +66,8 @@ struct FoundItem {
     found: ItemMatch,
     /// Only a code led to it, and the supplier's codes need not be ours.
     is_by_code: bool,
+    /// The barcode has led to it, and this other item has the row's code.
+    rival: Option<String>,
 }
 
 /// The barcode comes first, then what this supplier's article meant before, then our own code, and the name.
@@ -81,7 +85,17 @@ async fn find_item(
         if let Some(found) = finder.find(text).await? {
             let is_by_code =
                 found.item == text && known.is_none() && row.codes.contains(&found.item) && text != row.barcode;
-            return Ok(Some(FoundItem { found, is_by_code }));
+            let mut rival = None;
+            for code in row.codes.iter().filter(|code| text == row.barcode && !code.is_empty()) {
+                match finder.find(code).await? {
+                    Some(other) if other.item == found.item => {
+                        rival = None;
+                        break;
+                    }
+                    other => rival = rival.or(other.map(|other| other.item)),
+                }
+            }
+            return Ok(Some(FoundItem { found, is_by_code, rival }));
         }
     }
     Ok(None)
@@ -158,19 +172,26 @@ impl RowMatcher<'_> {
         for row in &rows {
             let typed = options.answer_to(&format!("item:{}", row.number)).filter(|text| !text.is_empty());
             all_found.push(match typed {
-                Some(text) => self.finder.find_typed(text).await?.map(|found| FoundItem { found, is_by_code: false }),
+                Some(text) => {
+                    self.finder.find_typed(text).await?.map(|found| FoundItem { found, is_by_code: false, rival: None })
+                }
                 None => find_item(&self.finder, row, known.get(row.article())).await?,
             });
         }
-        let codes = all_found.iter().flatten().map(|it| it.found.item.as_str()).collect();
+        let codes = all_found.iter().flatten().flat_map(|it| [Some(it.found.item.as_str()), it.rival.as_deref()]);
+        let codes = codes.flatten().collect();
         let items = catalogue::items(self.db, codes).await?;
 
         let mut matched = Vec::with_capacity(rows.len());
         for (row, found) in rows.into_iter().zip(all_found) {
             let item = found.as_ref().and_then(|it| items.get(&it.found.item)).cloned().map(Box::new);
-            let is_doubtful = is_from_supplier
-                && found.as_ref().is_some_and(|it| it.is_by_code)
-                && item.as_ref().is_some_and(|item| is_other_item(&row, item));
+            // A supplier's own code may be ours for something else, so there only the name makes it a rival.
+            let rival = found.as_ref().and_then(|it| items.get(it.rival.as_ref()?));
+            let rival = rival.filter(|rival| !is_from_supplier || is_same_name(&rival.name, &row.name));
+            let is_doubtful = rival.is_some()
+                || is_from_supplier
+                    && found.as_ref().is_some_and(|it| it.is_by_code)
+                    && item.as_ref().is_some_and(|item| is_other_item(&row, item));
             let known =
                 known.get(row.article()).filter(|known| item.as_ref().is_some_and(|it| it.code.0 == known.item));
             matched.push(MatchedRow {
@@ -179,6 +200,7 @@ impl RowMatcher<'_> {
                 is_left_out: false,
                 is_new_item: false,
                 is_doubtful,
+                rival: rival.map(|rival| format!("{} {}", rival.code, rival.name)),
                 item,
                 row,
             });
@@ -258,9 +280,14 @@ fn question_about(
 ) -> ImportQuestion {
     let kind = report.kind;
     let row = &line.row;
-    let key = if line.is_doubtful { "import-ask-same" } else { "import-ask-item" };
+    let key = match &line.rival {
+        Some(_) => "import-ask-rivals",
+        None if line.is_doubtful => "import-ask-same",
+        None => "import-ask-item",
+    };
     let ours = line.item.as_ref().map(|item| item.name.clone()).unwrap_or_default();
-    let args = [("row", row.title()), ("code", sheets::excerpt(row.article())), ("ours", ours)];
+    let rival = line.rival.clone().unwrap_or_default();
+    let args = [("row", row.title()), ("code", sheets::excerpt(row.article())), ("ours", ours), ("rival", rival)];
     let mut question = ImportQuestion::new(format!("line:{}", row.number), kind.phrase(|it| it.text(key, &args)));
     if line.item.is_some() {
         question = question.choice(MATCH, kind.phrase(|words| words.text("import-is-item", &args)));

@@ -303,7 +303,11 @@ impl RowParser {
         if is_below_total && !has_money && !is_counted && (has_money_columns || !has_digit) {
             return Ok(ParsedRow::Text);
         }
-        row.check_width()?;
+        // People who type a file leave out an empty last cell, such as a remark.
+        let lacks_only_unread = self.columns.all.iter().skip(row.cells().count()).all(|column| column.field.is_none());
+        if !(lacks_only_unread && row.cells().count() + 1 == self.columns.all.len()) {
+            row.check_width()?;
+        }
         self.require_currency(|at| row.cell(at))?;
         Ok(ParsedRow::Goods(Box::new(self.goods(row)?)))
     }

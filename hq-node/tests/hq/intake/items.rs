@@ -1,7 +1,8 @@
 //! Items, prices and barcodes from a partner.
 
 use dataserver::browse;
-use dataserver::requests::{Import, ImportStep, ImportSubject};
+use dataserver::import::importer::StepRequest;
+use dataserver::requests::ImportSubject;
 use domain::item::Item;
 use domain::quantity::Unit;
 use domain::vat::VatRate;
@@ -50,8 +51,10 @@ fn records_change_only_what_they_name_and_can_be_undone() {
         assert_eq!(intake.catalogue().await, "milk 90.00 22% [12]");
         let past: Vec<_> = intake.items().await[0].past_prices.iter().map(|past| past.price.to_string()).collect();
         assert_eq!(past, ["80.00"], "the price in the middle of the file was never in force");
-        let undo = Import { subject: ImportSubject::Items, id: None, step: ImportStep::Undo };
-        intake.node.changes().import.ask(undo).await.unwrap().unwrap().await.unwrap();
+        let step = imports::ImportStep::Undo;
+        let scratch = std::env::temp_dir();
+        let undo = StepRequest { subject: ImportSubject::Items, who: String::new(), scratch, id: None, step };
+        intake.node.importer().start_step(undo).await.unwrap().await.unwrap();
         assert_eq!(intake.catalogue().await, before);
     });
 }

@@ -1,9 +1,11 @@
 //! The head office of a chain: started, killed, and asked to publish.
 
+use std::time::Duration;
+
 use dataserver::pages::PublisherHandle;
 use dataserver::requests::{
-    Import, NewOperator, PublishError, PublishSummary, PutBarcodeRules, PutItems, PutOperators, PutTillSettings,
-    RemoveItems, SettingsKey,
+    NewOperator, PublishError, PublishSummary, PutBarcodeRules, PutItems, PutOperators, PutTillSettings, RemoveItems,
+    SettingsKey,
 };
 use db::database::Database;
 use domain::ids::{ItemCode, OperatorNumber, StoreId};
@@ -17,6 +19,8 @@ use super::{Chain, ChainRefusal, HQ};
 
 /// The display name of the head office.
 const NAME: &str = "Head office";
+/// One request may carry a whole catalogue.
+const CATALOGUE_DEADLINE: Duration = Duration::from_secs(60);
 
 impl Chain {
     pub(super) async fn start_hq(&mut self) -> anyhow::Result<()> {
@@ -75,8 +79,7 @@ impl Chain {
     }
 
     pub async fn put_items(&self, items: Vec<Item>) -> Result<(), ChainRefusal> {
-        // These may be a whole catalogue, so they get as much time as an import.
-        published(self.publisher()?.put_items.ask_within(Import::DEADLINE, PutItems { items }).await)
+        published(self.publisher()?.put_items.ask_within(CATALOGUE_DEADLINE, PutItems { items }).await)
     }
 
     pub async fn remove_item(&self, code: ItemCode) -> Result<(), ChainRefusal> {

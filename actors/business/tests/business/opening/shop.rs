@@ -84,8 +84,8 @@ impl NewShop {
         let goods = self.scratch.path().join("goods.csv");
         std::fs::write(&goods, csv).expect("a file can be written");
         self.browser.key_in("#items-file", goods.to_str().expect("a plain path")).await;
-        self.browser.click("button[value=apply]").await;
-        self.browser.holds("document.querySelector('[data-live=import] .done') !== null").await;
+        self.browser.click("#move").await;
+        self.browser.holds("document.querySelector('#undo') !== null").await;
         self.browser.click("[role=status] a[href='/setup']").await;
         self.leave_items(among_them).await;
     }

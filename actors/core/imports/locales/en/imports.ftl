@@ -70,3 +70,16 @@ import-unknown-parameter = unknown parameter `{ $name }`, expected one of { $kno
 import-bad-answer = the answer "{ $given }" is not KEY=VALUE
 import-many-choices = at most { $max } choices of columns and answers are taken, each of at most { $max } bytes
 bad-map = "{ $given }" is not COLUMN=FIELD with one of the fields { $known }
+
+## Uploads and long steps
+import-busy = { $file } is being imported: wait until it ends
+import-broken-off = The upload was interrupted: { $why }.
+import-too-large = The file is larger than { $limit } MiB: split it.
+import-empty = The file is empty.
+import-no-preview = This preview was refused, applied or replaced, or has expired. Upload the file again.
+import-storage-failed = Storage failed: { $why }
+import-step-broken-off = The import was interrupted: import the file again.
+
+## Columns that are missing
+import-suspect-column = No heading is known as “{ $field }”. Is it one of these columns?
+import-lacks-column = The file seems to have no column “{ $field }”. If it has, choose that meaning above the column.

@@ -70,3 +70,16 @@ import-unknown-parameter = неизвестный параметр `{ $name }`, 
 import-bad-answer = ответ «{ $given }» должен иметь вид КЛЮЧ=ЗНАЧЕНИЕ
 import-many-choices = допускается не больше { $max } выбранных столбцов и ответов, каждый не длиннее { $max } байт
 bad-map = «{ $given }» должно иметь вид СТОЛБЕЦ=ПОЛЕ с одним из полей: { $known }
+
+## Uploads and long steps
+import-busy = Уже загружается файл { $file }: дождитесь окончания.
+import-broken-off = Отправка файла прервалась: { $why }.
+import-too-large = Файл больше { $limit } МиБ: разделите его.
+import-empty = Файл пустой.
+import-no-preview = Этот файл отклонён, уже применён, заменён другим или ждал слишком долго. Загрузите его снова.
+import-storage-failed = Сбой хранилища: { $why }
+import-step-broken-off = Загрузка прервалась: загрузите файл снова.
+
+## Columns that are missing
+import-suspect-column = Ни один заголовок не опознан как «{ $field }». Это один из этих столбцов?
+import-lacks-column = Похоже, в файле нет столбца «{ $field }». Если он есть, выберите это значение над ним.

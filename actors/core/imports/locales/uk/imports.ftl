@@ -70,3 +70,16 @@ import-unknown-parameter = невідомий параметр `{ $name }`, до
 import-bad-answer = відповідь «{ $given }» повинна мати вигляд КЛЮЧ=ЗНАЧЕННЯ
 import-many-choices = дозволено не більше { $max } вибраних стовпців і відповідей, кожна не довша за { $max } байтів
 bad-map = «{ $given }» повинно мати вигляд СТОВПЕЦЬ=ПОЛЕ з одним із полів: { $known }
+
+## Uploads and long steps
+import-busy = Уже завантажується файл { $file }: дочекайтеся завершення.
+import-broken-off = Надсилання файлу перервалося: { $why }.
+import-too-large = Файл більший за { $limit } МіБ: розділіть його.
+import-empty = Файл порожній.
+import-no-preview = Цей файл відхилено, уже застосовано, замінено іншим або він чекав надто довго. Завантажте його знову.
+import-storage-failed = Збій сховища: { $why }
+import-step-broken-off = Завантаження перервалося: завантажте файл знову.
+
+## Columns that are missing
+import-suspect-column = Жоден заголовок не розпізнано як «{ $field }». Це один із цих стовпців?
+import-lacks-column = Схоже, у файлі немає стовпця «{ $field }». Якщо він є, виберіть це значення над ним.

@@ -6,9 +6,9 @@ use std::time::Duration;
 use actix_web::web::{Path, Payload, Query};
 use actix_web::{HttpRequest, HttpResponse};
 use imports::rest::{self, ImportStepPath};
-use imports::{FileOptions, ImportReport};
+use imports::{ImportReport, ImportStep};
 use serde_json::json;
-use tokio::sync::oneshot;
+use tokio::task::JoinHandle;
 use web::forms::FormData;
 use web::forms::lenient::Lenient;
 use web::http_error::HttpError;
@@ -19,7 +19,7 @@ use web::routes::api::{JsonResponse, JsonResult, get, post};
 
 use super::{CatalogueState, ImportRight, NamedImport, parse_options, start_import, start_step, visible_report};
 use crate::invalid::english;
-use crate::requests::{DEFAULT_TAX, ImportStep};
+use crate::requests::DEFAULT_TAX;
 
 /// A request waits this long for its import. After that the import continues in the background.
 const IMPORT_TIMEOUT: Duration = Duration::from_secs(60);
@@ -60,32 +60,24 @@ async fn step<R: ImportRight>(
 ) -> JsonResult<ImportReport> {
     let query = Lenient::<NamedImport>::from(query.into_inner());
     let options = parse_options::<R>(&english(), &query.pairs, &[DEFAULT_TAX, "id"])?;
-    let step = match path.step.as_str() {
-        "check" => ImportStep::Recheck(FileOptions { preview: true, ..options }),
-        "apply" if options == FileOptions::default() => ImportStep::Apply,
-        "apply" => ImportStep::Recheck(FileOptions { preview: false, ..options }),
-        "discard" => ImportStep::Discard,
-        "undo" => ImportStep::Undo,
-        _ => return Err(HttpError::not_found("The steps are check, apply, discard and undo.").into()),
-    };
+    let step = ImportStep::named(&path.step, options)?;
     let id = query.has("id").then(|| query.id.clone());
     let outcome = start_step(&page, &english(), id, step).await?;
     await_report(&page, outcome).await
 }
 
 async fn state<R: ImportRight>(page: Page<R, CatalogueState>) -> JsonResult<ImportReport> {
-    Ok(JsonResponse::ok(&visible_report::<R>(&page.imports.borrow())))
+    Ok(JsonResponse::ok(&visible_report(&page)))
 }
 
 /// Waits for the step to end. An import that failed, has bad rows or asks a question is answered as an error.
 async fn await_report<R: ImportRight>(
     page: &Page<R, CatalogueState>,
-    outcome: oneshot::Receiver<ImportReport>,
+    outcome: JoinHandle<ImportReport>,
 ) -> JsonResult<ImportReport> {
     let Ok(ended) = tokio::time::timeout(IMPORT_TIMEOUT, outcome).await else {
-        return Ok(JsonResponse::with(&mut HttpResponse::Accepted(), &visible_report::<R>(&page.imports.borrow())));
+        return Ok(JsonResponse::with(&mut HttpResponse::Accepted(), &visible_report(page)));
     };
-    // The channel closes without a report if the publisher restarts during the step.
-    let report = ended.map_err(|_| HttpError::busy(english().tr("bad-import-restarted")))?;
+    let report = ended.map_err(HttpError::internal)?;
     Ok(rest::answer(&report))
 }

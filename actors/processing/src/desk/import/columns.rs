@@ -15,6 +15,8 @@ const IGNORE: &str = "ignore";
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum FileSender {
     Person,
+    /// It is a person who brings the list of an earlier till, which often has somebody twice.
+    Mover,
     /// A program that was written for a release answers no questions, so it is warned of a column that is left out.
     Program,
 }
@@ -144,13 +146,7 @@ fn has_gift_cards(report: &ImportReport) -> bool {
 
 /// A remark may change the meaning, as in "Points (lifetime)", so such a heading counts only if no plain one does.
 fn recognise_plain_headings_first(header: &[String], rows: &[Row], report: &mut ImportReport) {
-    report.questions.retain(|question| !is_about(question, |_| true));
-    report.notes.retain(|note| note.kind != "rival-columns");
-    for column in report.columns.all.iter_mut().filter(|column| !column.is_chosen) {
-        column.field = None;
-        column.is_doubtful = false;
-    }
-
+    report.forget_recognised_columns();
     for is_plain in [true, false] {
         let of_this_round = |name: &String| Some(name.clone()).filter(|name| (key(name) == stem(name)) == is_plain);
         let headings = Vec::from_iter(header.iter().map(|name| of_this_round(name).unwrap_or_default()));

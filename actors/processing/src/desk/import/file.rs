@@ -3,11 +3,12 @@
 use std::collections::HashMap;
 
 use chrono::Datelike;
-use domain::customer::{Contact, ContactField, is_phone};
+use domain::customer::{Contact, ContactField, PHONES_MAX, is_phone};
 use domain::limits::AMOUNT_MAX;
 use domain::loyalty::phone;
 use domain::money::Money;
 use domain::tender::Wallet;
+use domain::text::is_same_name;
 use domain::validation::{ValidationError, check_amount, is_plain};
 use domain::{require, validation_error};
 use imports::{ImportQuestion, ImportReport, ImportTable};
@@ -324,6 +325,58 @@ impl CustomerEntries {
         alike.find(|index| self.all[*index].numbers.iter().any(|known| phone::same(known, number)))
     }
 
+    /// Joins a row without balances to the earlier one with the same first name and a shared number or mail address.
+    /// Returns the row if there is none such.
+    fn join_duplicate(&mut self, entry: CustomerEntry) -> Option<CustomerEntry> {
+        let by_row = |row: &u64| self.all.binary_search_by_key(row, |known| known.row).ok();
+        let by_email = || by_row(self.row_by_email.get(&entry.email().to_lowercase())?);
+        let by_name = || by_row(self.row_by_name.get(&domain::search::fold(entry.only_name()?))?);
+        let holders = Vec::from_iter(entry.numbers.iter().filter_map(|number| self.holder(number)));
+        let Some(index) = holders.first().copied().or_else(by_email).or_else(by_name) else { return Some(entry) };
+        let first = &mut self.all[index];
+        let first_word = |name: &String| name.split(' ').next().unwrap_or_default().to_owned();
+        let first_names = first.name.as_ref().map(first_word).zip(entry.name.as_ref().map(first_word));
+        let has_same_email = !entry.email().is_empty() && entry.email().eq_ignore_ascii_case(first.email());
+        let is_namesake =
+            first_names.is_none_or(|(one, other)| is_same_name(&one, &other)) || has_same_email && !holders.is_empty();
+        let is_plain = !entry.is_gift_card && !first.is_gift_card && entry.opening_balances().next().is_none();
+        let has_room = first.numbers.len() + entry.numbers.len() <= CARDS_MAX.min(PHONES_MAX);
+        if !(is_namesake && is_plain && has_room && holders.iter().all(|other| *other == index)) {
+            return Some(entry);
+        }
+
+        first.name = first.name.take().or(entry.name);
+        first.birthday = first.birthday.flatten().map(Some).or(entry.birthday);
+        let mut added = entry.numbers;
+        added.retain(|number| !first.numbers.iter().any(|known| phone::same(known, number)));
+        if let Some((contact, mut other)) = first.contact.as_mut().zip(entry.contact) {
+            contact.phones.extend(other.phones.drain(..).filter(|number| added.contains(number)));
+            contact.fill_from(other);
+        }
+        for number in added {
+            self.by_key.entry(index_key(&number)).or_default().push(index);
+            first.numbers.push(number);
+        }
+        None
+    }
+
+    /// Takes the phones and the mail address that an earlier row has away from somebody with another name.
+    /// Returns whether there were any.
+    fn drop_shared(&self, entry: &mut CustomerEntry) -> bool {
+        let (Some(name), Some(contact)) = (&entry.name, &mut entry.contact) else { return false };
+        let is_other = |known: &CustomerEntry| known.name.as_ref().is_some_and(|known| !is_same_name(known, name));
+        let is_taken = |number: &mut String| self.holder(number).is_some_and(|index| is_other(&self.all[index]));
+        let phones = Vec::from_iter(contact.phones.extract_if(.., is_taken));
+        entry.numbers.retain(|number| !phones.contains(number));
+        let row = self.row_by_email.get(&contact.email.to_lowercase());
+        let owner = row.and_then(|row| self.all.binary_search_by_key(row, |known| known.row).ok());
+        let loses_email = entry.numbers.is_empty() && owner.is_some_and(|index| is_other(&self.all[index]));
+        if loses_email {
+            contact.email.clear();
+        }
+        loses_email || !phones.is_empty()
+    }
+
     fn add(&mut self, entry: CustomerEntry) -> Result<(), ValidationError> {
         for number in &entry.numbers {
             if let Some(index) = self.holder(number) {
@@ -398,7 +451,20 @@ impl CustomerFile {
             }
             require!(entries.all.len() + tally.bad_rows < ROWS_MAX, "", "import-too-many-rows", max = ROWS_MAX);
             let entry = CustomerEntry::read(&sheet, &fields, &row, notation, report);
-            if let Err(invalid) = entry.and_then(|entry| entries.add(entry)) {
+            let added = entry.and_then(|entry| {
+                if sender != FileSender::Mover {
+                    return entries.add(entry);
+                }
+                let Some(mut entry) = entries.join_duplicate(entry) else {
+                    report.note("joined", "", row.number());
+                    return Ok(());
+                };
+                if entries.drop_shared(&mut entry) {
+                    report.warn("shared-contact", "", entry.name.as_deref().unwrap_or_default());
+                }
+                entries.add(entry)
+            });
+            if let Err(invalid) = added {
                 tally.refuse(row.number(), invalid);
             }
         }

@@ -1,0 +1,1 @@
+right-MoveIn = move in from another till

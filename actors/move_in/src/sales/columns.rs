@@ -1,0 +1,164 @@
+//! Decides which column of a list of sales holds what, and which till has written it.
+
+use domain::validation::ValidationError;
+use domain::{require, validation_error};
+use imports::{HeadingMeaning, Headings, ImportReport, ImportTable};
+use sheets::cell::{self, DateOrder};
+use sheets::{Row, key};
+
+use super::SalesContext;
+use super::rows::{SaleAmount, split_moment};
+
+pub(super) const SHOPIFY: &str = "Shopify";
+pub(super) const SQUARE: &str = "Square";
+
+/// Shopify's headings mean other things than they do elsewhere, so only these are read.
+const SHOPIFY_HEADINGS: &str = "number: name\ndate: created at\nplace: location\nstatus+: financial status\n\
+    cancelled+: cancelled at\ncustomer+: email|phone|billing name\ncode: lineitem sku\nname: lineitem name\n\
+    quantity: lineitem quantity\nprice: lineitem price\ntaxable: lineitem taxable\ndiscount: discount amount\n\
+    net: subtotal\ntax: taxes\ntotal: total\nshipping: shipping\nrefunded: refunded amount\ncurrency: currency";
+
+struct KnownTill {
+    name: &'static str,
+    /// The header has all of these.
+    signs: [&'static str; 2],
+}
+
+const KNOWN_TILLS: [KnownTill; 4] = [
+    KnownTill { name: SHOPIFY, signs: ["name", "lineitemname"] },
+    KnownTill { name: SQUARE, signs: ["transactionid", "eventtype"] },
+    KnownTill { name: "Loyverse", signs: ["receiptnumber", "receipttype"] },
+    KnownTill { name: "Lightspeed", signs: ["receiptnumber", "linetype"] },
+];
+
+pub(super) struct SalesColumns {
+    pub(super) system: Option<&'static str>,
+    pub(super) number: Option<usize>,
+    pub(super) date: Option<usize>,
+    pub(super) time: Option<usize>,
+    pub(super) place: Option<usize>,
+    pub(super) register: Option<usize>,
+    /// With it, a receipt has one row for its totals and others for its lines and payments.
+    pub(super) line_type: Option<usize>,
+    pub(super) statuses: Vec<usize>,
+    pub(super) cancelled: Vec<usize>,
+    pub(super) customer: Vec<usize>,
+    pub(super) code: Option<usize>,
+    pub(super) name: Option<usize>,
+    pub(super) variant: Option<usize>,
+    pub(super) modifiers: Option<usize>,
+    pub(super) taxable: Option<usize>,
+    pub(super) quantity: Option<usize>,
+    pub(super) discount_rate: Option<usize>,
+    pub(super) tax_rate: Option<usize>,
+    pub(super) currency: Option<usize>,
+    /// They are in the order of [`SaleAmount::ALL`].
+    pub(super) amounts: [Option<usize>; SaleAmount::ALL.len()],
+}
+
+pub(super) fn text_at(row: &Row, column: Option<usize>) -> &str {
+    column.map_or("", |at| row.cell(at))
+}
+
+fn is_date(text: &str) -> bool {
+    cell::date(split_moment(text).date, DateOrder::DayFirst).is_ok()
+}
+
+/// Asks about what a file of an unknown till lacks by its headings.
+fn propose(report: &mut ImportReport) -> Result<(), ValidationError> {
+    let dates = report.unknown_columns(is_date);
+    require!(report.has_or_asks("date") || !dates.is_empty(), "", "move-no-dates");
+    report.require_column("date", &dates)?;
+    let numbers = report.unknown_columns(cell::is_number);
+    if !["total", "net", "gross", "price"].iter().any(|field| report.has_or_asks(field)) {
+        report.require_column("total", &numbers).map_err(|_| validation_error!("", "move-no-amounts"))?;
+    }
+    if report.system.is_some() || report.has_open_questions() {
+        return Ok(());
+    }
+
+    let marks =
+        report.unknown_columns(|text| text.contains(char::is_numeric) && !text.contains(['.', ':']) && !is_date(text));
+    let words = report.unknown_columns(|text| text.contains(char::is_alphabetic) && !is_date(text));
+    let has_fractions = |at: &usize| report.first_values(*at).iter().any(|text| text.contains(['.', ',']));
+    let fractions = Vec::from_iter(numbers.iter().copied().filter(has_fractions));
+    let has_items = report.columns.has("name") || report.columns.has("code");
+    let wanted = [
+        ("number", marks, true),
+        ("name", words, !has_items),
+        ("quantity", numbers, has_items),
+        ("tax", fractions.clone(), !report.columns.has("tax_rate")),
+        ("total", fractions, !report.columns.has("net") && !report.columns.has("gross")),
+    ];
+    for (field, candidates, is_missed) in wanted {
+        if is_missed && !candidates.is_empty() {
+            report.ask_about_missing(field, &candidates);
+        }
+    }
+    Ok(())
+}
+
+impl SalesColumns {
+    pub(super) fn settle(
+        table: &ImportTable,
+        context: &SalesContext,
+        report: &mut ImportReport,
+    ) -> Result<SalesColumns, ValidationError> {
+        let header = table.sheet.full_header();
+        let keys = Vec::from_iter(header.iter().map(|name| key(name)));
+        let is_written_by = |till: &&KnownTill| till.signs.iter().all(|sign| keys.iter().any(|key| key == sign));
+        report.system = KNOWN_TILLS.iter().find(is_written_by).map(|till| till.name);
+        if report.system == Some(SHOPIFY) {
+            let headings = Headings::parse(SHOPIFY_HEADINGS);
+            let useless = HeadingMeaning { field: None, weakness: 0, place: 0 };
+            // Each field's own name is a heading too, and Shopify has a "Name" that is no item's.
+            let meaning = |name: &String| Some(headings.meaning(name).filter(|it| it.place > 0).unwrap_or(useless));
+            report.forget_recognised_columns();
+            report.assign_meanings(&Vec::from_iter(header.iter().map(meaning)), &table.first_rows);
+        }
+        // In a list of whole receipts, a description sums all their items up.
+        let is_of_lines = ["quantity", "price", "line_type"].iter().any(|field| report.columns.has(field));
+        if let Some(at) = report.columns.of("name").filter(|at| !is_of_lines && !report.columns.all[*at].is_chosen)
+            && super::SALES.headings().meaning(&header[at]).is_some_and(|meaning| meaning.weakness > 0)
+        {
+            report.columns.all[at].field = None;
+        }
+        if !is_of_lines {
+            report.questions.retain(|question| question.key != "column:name");
+        }
+        propose(report)?;
+
+        let columns = &report.columns;
+        let register = columns.of("register");
+        Ok(SalesColumns {
+            system: report.system,
+            number: columns.of("number"),
+            date: columns.of("date"),
+            time: columns.of("time"),
+            place: columns.of("place").or(register.filter(|_| context.stores.has_several())),
+            register,
+            line_type: columns.of("line_type"),
+            statuses: columns.all_of("status"),
+            cancelled: columns.all_of("cancelled"),
+            customer: columns.all_of("customer"),
+            code: columns.of("code"),
+            name: columns.of("name"),
+            variant: columns.of("variant"),
+            modifiers: columns.of("modifiers"),
+            taxable: columns.of("taxable"),
+            quantity: columns.of("quantity"),
+            discount_rate: columns.of("discount_rate"),
+            tax_rate: columns.of("tax_rate"),
+            currency: columns.of("currency"),
+            amounts: SaleAmount::ALL.map(|amount| columns.of(amount.field())),
+        })
+    }
+
+    pub(super) fn of(&self, amount: SaleAmount) -> Option<usize> {
+        self.amounts[amount as usize]
+    }
+
+    pub(super) fn has_items(&self) -> bool {
+        self.name.is_some() || self.code.is_some()
+    }
+}

@@ -1,0 +1,114 @@
+//! The habits of other tills' files, the questions that unknown ones raise, and files that are refused.
+
+use super::{MovingShop, PAGE, zipped};
+
+const SHOPIFY: &str = "Name,Email,Financial Status,Currency,Subtotal,Shipping,Taxes,Total,Discount Amount,Created at,\
+Lineitem quantity,Lineitem name,Lineitem price,Lineitem sku,Cancelled at,Refunded Amount,Receipt Number
+#3,a@example.com,partially_refunded,USD,27.00,5.00,2.70,34.70,3.00,2026-03-01 23:30:00 -0500,2,Cap - Red,10.00,CAP,,11.00,
+#3,a@example.com,,,,,,,,2026-03-01 23:30:00 -0500,1,Pin,10.00,,,,
+#2,,paid,USD,11.00,0.00,1.00,11.00,0.00,2026-03-01 09:00:00 -0500,1,Cap - Red,11.00,CAP,,0.00,
+#1,,paid,USD,99.00,0.00,0.00,99.00,0.00,2026-03-01 08:00:00 -0500,1,Coat,99.00,COAT,2026-03-01 08:10:00 -0500,0.00,
+";
+const LIGHTSPEED: &str =
+    "Date,Receipt Number,Line Type,Quantity,Subtotal,Sales Tax,Discount,Total,Paid,Details,Register,Status,Sku
+2026-03-02 10:00:00,7,Sale,2,18.00,1.67,2.00,19.67,,2 X Cap,Main St,CLOSED,
+2026-03-02 10:00:00,7,Sale Line,2,20.00000,1.85000,0,21.85000,,Cap,,,CAP
+2026-03-02 10:00:00,7,Sale Line,-1,-2.00000,-0.18500,0,-2.18500,,Discount,,,vend-discount
+2026-03-02 10:01:00,7,Payment,,,,,,19.67,Cash,,,
+2026-03-02 10:00:00,7,Sale,-1,-10.00,-0.93,0,-10.93,,-1 X Cap,Harbour,CLOSED,
+2026-03-02 10:00:00,7,Sale Line,-1,-10.00000,-0.92500,0,-10.92500,,Cap,,,CAP
+2026-03-02 11:00:00,8,Sale,1,5.00,0,0,5.00,,1 X Pin,Main St,VOIDED,
+2026-03-02 11:00:00,8,Sale Line,1,5.00000,0,0,5.00000,,Pin,,,PIN
+";
+const LOYVERSE: &str =
+    "Date;Receipt number;Receipt type;SKU;Item;Quantity;Gross sales;Discounts;Net sales;Taxes;Store;Status
+03/03/2026 16:50;1-1;Sale;CAP;Cap;1,000;12,00;1,00;11,00;1,00;Main St;Closed
+03/03/2026 16:55;1-2;Sale;CAP;Cap;1,000;12,00;0,00;12,00;1,09;Main St;Cancelled
+03/04/2026 16:58;1-3;Refund;CAP;Cap;-1,000;-5,50;0,00;-5,50;-0,50;Main St;Closed
+03/03/2026 16:50;1-1;Sale;PIN;Pin;2,000;4,40;0,00;4,40;0,40;Main St;Closed
+";
+
+#[actix::test]
+async fn each_tills_sales_come_in_as_they_were_charged() {
+    let shop = MovingShop::open().await;
+    for (name, file) in [("shopify.csv", SHOPIFY), ("lightspeed.csv", LIGHTSPEED), ("loyverse.csv", LOYVERSE)] {
+        shop.upload(name, file).await.unwrap();
+    }
+    shop.answer("rows without a shop", "store:=S1").await;
+    shop.answer("Which day is 03/04/2026?", "date-order=month").await;
+    shop.answer("include the tax?", "tax-included=yes").await;
+    let page = shop.text(PAGE).await;
+    assert_eq!(page.matches("One cancelled receipt").count(), 3, "{page}");
+    shop.press(&[("do", "move")]).await;
+    let columns = ["day", "receipts", "sales", "returns", "vat", "goods_discounts"];
+    let days = [
+        "2026-03-01 3 45.70 11.00 2.84 3.00",
+        "2026-03-02 2 19.67 10.93 0.74 2.00",
+        "2026-03-03 1 15.40 0.00 1.40 0.91",
+        "2026-03-04 1 0.00 5.50 -0.50 0.00",
+    ];
+    assert_eq!(shop.report("sales?by=day", &columns).await, days);
+    shop.close().await;
+}
+
+#[actix::test]
+async fn unknown_headings_and_words_are_questions_with_proposals_from_the_values() {
+    let shop = MovingShop::open().await;
+    let items = "Kod,Wording,Cena,Lager,Strich\nA1,Green tea,7799,4,036000291452\nB2,Plum jam,450,9,4600000000015\n\
+                 C3,Rye loaf,300,1,4600000000022\n";
+    shop.upload("towary.csv", items).await.unwrap();
+    let html = shop.html(PAGE).await;
+    assert!(html.contains("What does this file list?") && !html.contains("id=\"move\""));
+    let file = html.split_once("name=\"file\" value=\"").unwrap().1.split('"').next().unwrap();
+    shop.press(&[("do", "set_kind"), ("file", file), ("kind", "items")]).await;
+    shop.answer("“Name”. Is it one of these columns? Wording", "column:name=#2").await;
+    shop.answer("“Price”. Is it one of these columns? Cena", "column:price=#3").await;
+    shop.answer("What does 450 mean? 4.50 450.00", "price-unit=minor").await;
+    shop.answer("Is it one of these columns? Strich", "column:barcodes=#5").await;
+    shop.answer("Is it one of these columns? Kod", "column:code=#1").await;
+    shop.answer("“Quantity”. Is it one of these columns? Lager", "column:quantity=#4").await;
+    shop.answer("rows without a shop", "store:=S1").await;
+
+    shop.upload("count.csv", "SKU,Barcode,Location,On hand\nA1,4600000000015,Harbour,5\n").await.unwrap();
+    shop.answer("lead to different items", "line:2=item B2").await;
+    shop.upload("members.csv", "Email,First name,Stars\nann@example.com,Ann,12\n").await.unwrap();
+    shop.answer("Is it one of these columns? Stars", "column:points=#3").await;
+    shop.upload("sales.csv", "Date,Receipt,Total,Status,Store\n2026-03-01,1,5.00,Held,Harbour\n").await.unwrap();
+    shop.answer("rows that say “Held”", "status:Held=none").await;
+
+    let page = shop.press(&[("do", "move")]).await;
+    for words in ["14 in stock", "5 in stock", "12 points", "One cancelled receipt ($5.00)"] {
+        assert!(page.contains(words), "{words}: {page}");
+    }
+    let tea = shop.office.get("/api/v1/items/A1").await.1;
+    assert!(tea.contains("77.99") && tea.contains("036000291452") && tea.contains("Green tea"), "{tea}");
+    shop.close().await;
+}
+
+#[actix::test]
+async fn a_damaged_or_foreign_file_is_refused_with_its_cause_and_changes_nothing() {
+    let shop = MovingShop::open().await;
+    let good = zipped(&[("items.csv", b"SKU,Name,Price\nA,Ale,2\n")]);
+    let half_good = zipped(&[("items.csv", b"SKU,Name,Price\nA,Ale,2\n"), ("sales.csv", b"%PDF-1.7")]);
+    for (name, file, cause) in [
+        ("empty.csv", &b""[..], "The file is empty"),
+        ("report.pdf", b"%PDF-1.7", "report.pdf: the file is not CSV, XLSX or XLS"),
+        ("header.csv", b"SKU,Name,Price\n", "nothing below its first line"),
+        ("quote.csv", b"SKU,Name,Price\nA,\"Ale,2\nB,Bun,3\n", "quotation mark"),
+        ("cut.zip", &good[..good.len() - 9], "the ZIP file is damaged"),
+        ("other.zip", &zipped(&[("notes.doc", b"x")]), "has no CSV or Excel file"),
+        ("half.zip", &half_good, "sales.csv: the file is not CSV"),
+        ("ale.jpg", b"x", "put the pictures into one ZIP"),
+    ] {
+        let refusal = shop.upload(name, file).await.unwrap_err();
+        assert!(refusal.contains(cause), "{name}: {refusal}");
+    }
+    assert!(!shop.text(PAGE).await.contains("What moves in"));
+
+    shop.upload("summary.csv", "Item,Sold,Subtotal,Total\nAle,3,6.00,6.60\n").await.unwrap();
+    shop.upload("euros.csv", "Date,Receipt,Total,Currency,Store\n2026-03-01,1,5.00,EUR,Harbour\n").await.unwrap();
+    let page = shop.text(PAGE).await;
+    assert!(page.contains("is a summary and no list of sales") && page.contains("is in another currency"), "{page}");
+    assert!(shop.office.send(PAGE, &[("do", "move")]).await.is_err());
+    shop.close().await;
+}
