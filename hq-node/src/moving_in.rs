@@ -129,8 +129,18 @@ impl MovePorts for OfficePorts {
         Box::pin(self.edit(who, RowEdit::RemovePicture(ItemCode(code))))
     }
 
-    fn import_customers<'a>(&'a self, who: &'a str, request: FileRequest) -> PortFuture<'a, ImportReport> {
-        Box::pin(async move { self.customers.import(who, &request.name, request.file, request.options).await })
+    fn next_customer(&self) -> PortFuture<'_, u64> {
+        Box::pin(self.customers.next_owner())
+    }
+
+    fn import_customers<'a>(
+        &'a self,
+        who: &'a str,
+        request: FileRequest,
+        first_customer: Option<u64>,
+    ) -> PortFuture<'a, ImportReport> {
+        let FileRequest { name, file, options } = request;
+        Box::pin(async move { self.customers.import(who, &name, file, options, first_customer).await })
     }
 
     fn undo_customers<'a>(&'a self, who: &'a str, import: &'a str) -> PortFuture<'a, ImportReport> {

@@ -133,7 +133,7 @@ step_postgres() {
     local status=0
     cargo_test --test kit --test backoffice --test dataserver --test exchange || status=$?
     cargo_test --test link --test licence --test processing -- documents:: datasets:: registry:: store:: || status=$?
-    cargo_test --test features -- access:: dispatch:: receipts:: rollout:: stock:: tickets::{chain,online,reports} || status=$?
+    cargo_test --test features -- access:: dispatch:: move_in::moving receipts:: rollout:: stock:: tickets::{chain,online,reports} || status=$?
     return $status
 }
 

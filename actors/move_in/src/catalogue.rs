@@ -1,17 +1,21 @@
 //! The items as they will be after the move, and the ways in which other tills' files name them.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 
 use db::Executor;
 use domain::barcode;
 use domain::item::Item;
 use domain::validation_error;
+use domain::vat::VatRate;
 use imports::FlowError;
 use link::datasets;
 use messages::v1::catalogue::ITEMS;
+use messages::v1::settings::TaxRules;
 
 /// So many items take about 300 MB.
 const ITEMS_MAX: u64 = 250_000;
+/// The commonest rate is taken from so many items.
+const RATE_SAMPLE: usize = 2_000;
 
 #[derive(Clone, Copy, PartialEq)]
 enum IndexEntry {
@@ -72,6 +76,16 @@ impl ItemLookup {
             Some(stored) => *stored = item,
             None => self.items.push(item),
         }
+    }
+
+    /// Returns the rate for goods that are not among the items: that of the first class, or else the commonest one.
+    pub(crate) fn usual_rate(&self, taxes: &TaxRules) -> VatRate {
+        let commonest = || {
+            let mut counts = BTreeMap::<VatRate, usize>::new();
+            self.items.iter().take(RATE_SAMPLE).for_each(|item| *counts.entry(item.vat).or_default() += 1);
+            counts.into_iter().max_by_key(|(_, count)| *count).map(|(rate, _)| rate)
+        };
+        taxes.classes.first().map(|class| class.rate()).or_else(commonest).unwrap_or(taxes.default_vat)
     }
 
     pub fn all(&self) -> &[Item] {

@@ -18,6 +18,7 @@ use crate::tally::{ContentTally, FileAndOurs, MovedContent};
 /// Other tills keep these about a customer, and we work them out or do without them.
 const FIGURES_OF_THE_PAST: &str = "*spen*|*visit*|*order*|*count|*transaction*|*lifetime*|*total*|*id|*year to date*|\
                                    *zip*|*post*code*|*age|*date*|*created*|*updated*|*address*|*fax*|*sold*|*redeemed*";
+const PHONE_HEADINGS: &str = "*phone*|*mobile*|home number|work number|*телефон*";
 const OWN_IDS: &str = "id|*customer id|customer no|customer number|client id|reference id|customer code";
 
 /// Asks about the fields that no heading names, if the values of some column look like them.
@@ -36,6 +37,18 @@ pub(crate) fn propose_columns(report: &mut ImportReport) {
 
     propose(report, "email", report.unknown_columns(is_address));
     propose(report, "phone", candidates(report, |text| text.len() >= 9 && is_phone(text.trim_start_matches('\''))));
+    let is_street =
+        |text: &str| text.contains(char::is_numeric) && text.split(' ').count() >= 3 && !text.contains([':', '@']);
+    propose(report, "address", report.unknown_columns(|text| is_street(text) && text.contains(char::is_alphabetic)));
+    let has_phones = |at: &usize| {
+        let column = &report.columns.all[*at];
+        column.field.is_none()
+            && matches_pattern(&heading_key(&column.name), PHONE_HEADINGS)
+            && report.first_values(*at).iter().any(|text| is_phone(text.trim_start_matches('\'')))
+    };
+    for at in Vec::from_iter((0..report.columns.all.len()).filter(has_phones)) {
+        report.warn("unread-phones", "", report.columns.all[at].name.clone());
+    }
     if !has_any(report, &["card", "gift_card"]) && (report.phase == FilePhase::Failed || has_balance(report)) {
         propose(report, "card", report.unknown_columns(|text| text.len() >= 4 && text.contains(char::is_numeric)));
     }
@@ -61,6 +74,7 @@ pub(crate) fn tally(report: &ImportReport) -> ContentTally {
     let is_of_cards = report.columns.has("gift_card") && !has_people;
     let mut tally =
         ContentTally::of_rows(if is_of_cards { MovedContent::GiftCards } else { MovedContent::Customers }, report);
+    tally.leave_out("columns", report.ignored_columns().len() as u64, Money::ZERO);
     let sums = report
         .total
         .as_ref()

@@ -238,16 +238,28 @@ impl<'a> Mover<'a> {
         Ok(())
     }
 
+    async fn import_customers(&self, file: &MoveFile) -> Result<ImportReport, FlowError> {
+        let desk = self.desk;
+        let next = desk.ports.next_customer().await?;
+        let mark = |undo: &mut MoveUndo| _ = undo.first_customers.entry(file.id.clone()).or_insert(next);
+        let marked = self.change(|state| state.undo.iter_mut().for_each(mark)).await?;
+        let first = marked.undo.and_then(|undo| undo.first_customers.get(&file.id).copied());
+
+        let request = desk.request(file, WorkStage::Customers).await?;
+        let report = desk.ports.import_customers(&self.task.who, request, first).await?;
+        let finish = |undo: &mut MoveUndo| {
+            undo.first_customers.remove(&file.id);
+            undo.customer_imports.extend((report.changed > 0).then(|| report.id.clone()));
+        };
+        self.change(|state| state.undo.iter_mut().for_each(finish)).await?;
+        Ok(report)
+    }
+
     async fn move_customers(&self, state: &MoveState) -> Result<(), FlowError> {
         let desk = self.desk;
         let mut reports = Vec::new();
         for file in state.waiting(FileKind::Customers) {
-            let report =
-                desk.ports.import_customers(&self.task.who, desk.request(file, WorkStage::Customers).await?).await?;
-            if report.changed > 0 {
-                self.change(|state| state.undo.iter_mut().for_each(|it| it.customer_imports.push(report.id.clone())))
-                    .await?;
-            }
+            let report = self.import_customers(file).await?;
             self.note_moved(file, &report, Some(customers::tally(&report)))?;
             reports.push((file, report));
         }
@@ -259,8 +271,10 @@ impl<'a> Mover<'a> {
             file.kind == Some(FileKind::Customers) && file.moved.as_ref().is_some_and(|it| it.is_kept)
         };
         for file in state.files.iter().filter(is_kept) {
-            reports
-                .push((file, desk.ports.import_customers("", desk.request(file, WorkStage::Checking).await?).await?));
+            reports.push((
+                file,
+                desk.ports.import_customers("", desk.request(file, WorkStage::Checking).await?, None).await?,
+            ));
         }
         let mut lookup = CustomerClues::of(desk.ports.customers().await?);
         for (file, report) in reports {
@@ -282,6 +296,7 @@ impl<'a> Mover<'a> {
                 own_rates: has_own_rates.then(|| found.taxes.clone()),
                 without_item: self.words.tr("move-without-item"),
                 spellings: HashMap::new(),
+                unknown_codes: HashMap::new(),
             }
         };
         let total = spool.batches_left();

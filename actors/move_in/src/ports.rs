@@ -46,7 +46,15 @@ pub trait MovePorts: Send + Sync {
     fn put_picture<'a>(&'a self, who: &'a str, codes: &'a [String], file: Vec<u8>) -> PortFuture<'a, ()>;
     fn remove_picture<'a>(&'a self, who: &'a str, code: String) -> PortFuture<'a, ()>;
 
-    fn import_customers<'a>(&'a self, who: &'a str, request: FileRequest) -> PortFuture<'a, ImportReport>;
+    /// Returns the number that the next new customer gets.
+    fn next_customer(&self) -> PortFuture<'_, u64>;
+    /// `first_customer` is that number before the first try of this file, so that the undo covers all tries.
+    fn import_customers<'a>(
+        &'a self,
+        who: &'a str,
+        request: FileRequest,
+        first_customer: Option<u64>,
+    ) -> PortFuture<'a, ImportReport>;
     /// `import` is the id of a report of the call above.
     fn undo_customers<'a>(&'a self, who: &'a str, import: &'a str) -> PortFuture<'a, ImportReport>;
     fn customers(&self) -> PortFuture<'_, Vec<CustomerRecord>>;

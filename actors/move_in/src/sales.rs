@@ -154,7 +154,7 @@ impl SalesOfFile {
             self.tally.leave_out(if raw.is_bad { "with-bad-row" } else { "shop" }, 1, amount);
             return Ok(());
         };
-        let SettledReceipt { sale, refund, stated, unexplained, tips, gift_cards } =
+        let SettledReceipt { sale, refund, stated, unexplained, has_odd_amounts, tips, gift_cards } =
             amounts::settle(&raw, habits, store);
         if raw.meaning == RowMeaning::LeaveOut {
             self.tally.leave_out("cancelled", 1, stated);
@@ -165,6 +165,10 @@ impl SalesOfFile {
         if sale.lines.iter().all(|line| line.total.is_zero() && line.regular.is_zero()) {
             self.tally.leave_out("no-money", u64::from(gift_cards.is_zero()), Money::ZERO);
             return Ok(());
+        }
+        if has_odd_amounts {
+            report.warn("odd-amounts", "", &sale.number);
+            report.flag(raw.line);
         }
         if !unexplained.is_zero() {
             report.warn("other-total", "", format_args!("{} ({unexplained})", sale.number));

@@ -1,5 +1,7 @@
 //! The state of the move. It is one row, so that any process can go on with it, also after a restart.
 
+use std::collections::BTreeMap;
+
 use chrono::NaiveDate;
 use db::database::Database;
 use db::json::{from_json, to_json};
@@ -104,6 +106,8 @@ pub(crate) struct MoveUndo {
     /// The history was not empty then. It is from an earlier move, and stays.
     pub(crate) had_history: bool,
     pub(crate) customer_imports: Vec<String>,
+    /// For each file of customers that is begun and not finished, it has the number of its first new customer.
+    pub(crate) first_customers: BTreeMap<String, u64>,
     pub(crate) taxes: Vec<ReplacedTaxes>,
     /// These are stored like files, in the order in which they were made.
     pub(crate) stock_records: Vec<String>,

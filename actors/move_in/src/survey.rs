@@ -223,7 +223,8 @@ impl MoveDesk {
             parts.push(self.survey_stock(file, self.stock_context(&items, &stores, rows), &mut sources).await?);
         }
         for file in state.waiting(FileKind::Customers) {
-            let mut report = self.ports.import_customers("", self.request(file, WorkStage::Checking).await?).await?;
+            let mut report =
+                self.ports.import_customers("", self.request(file, WorkStage::Checking).await?, None).await?;
             ask_more(&mut report, customers::propose_columns);
             let tally = customers::tally(&report);
             parts.push(FilePart::of(file, report, tally));

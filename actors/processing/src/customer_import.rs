@@ -28,6 +28,11 @@ pub(crate) trait ImportedInto {
         work: impl FnOnce(&mut Root, InputTime) -> Result<T, ChangeError> + Send + 'static,
     ) -> Result<T, HttpError>;
 
+    /// Returns the book's next owner number at the time when this import was first tried, if that is known.
+    fn first_resumed(&self) -> Option<u64> {
+        None
+    }
+
     /// Tells the trail of a finished step, which a restore cannot do again.
     fn note_step(&self, action: &str, details: &str);
 }
@@ -72,6 +77,7 @@ impl<B: ImportedInto> Importer for CustomerImporter<B> {
     /// If this is interrupted, importing the same file again completes it.
     async fn apply(&self, file: CustomerFile, report: &mut ImportReport) -> Result<Vec<u8>, FlowError> {
         let CustomerFile { entries, mut tally, .. } = file;
+        tally.first_resumed = self.book.first_resumed();
         let mut imported = Vec::new();
         for part in entries.chunks(B::ROWS_PER_CHANGE).map(<[CustomerEntry]>::to_vec) {
             let by = self.by.clone();

@@ -37,6 +37,7 @@ pub struct MovingCustomers {
 struct BookOfMove<'a> {
     customers: &'a MovingCustomers,
     who: &'a str,
+    first_owner: Option<u64>,
 }
 
 impl ImportedInto for BookOfMove<'_> {
@@ -54,6 +55,10 @@ impl ImportedInto for BookOfMove<'_> {
         self.customers.ask(work).await?.map_err(|reason| HttpError::against_rules(reason.message(&english())))
     }
 
+    fn first_resumed(&self) -> Option<u64> {
+        self.first_owner
+    }
+
     fn note_step(&self, action: &str, details: &str) {
         self.customers.trail.note(TrailAction::new(AREA, action, "/move-in").by(self.who).with_details(details));
     }
@@ -67,9 +72,9 @@ impl MovingCustomers {
         self.root.ask(Vec::new(), work).await.map_err(|error| HttpError::busy(error.message(&english())))
     }
 
-    fn flow<'a>(&'a self, who: &'a str) -> ImportFlow<'a, CustomerImporter<BookOfMove<'a>>> {
+    fn flow<'a>(&'a self, who: &'a str, first_owner: Option<u64>) -> ImportFlow<'a, CustomerImporter<BookOfMove<'a>>> {
         let importer = CustomerImporter {
-            book: BookOfMove { customers: self, who },
+            book: BookOfMove { customers: self, who, first_owner },
             by: OperatorNumber(who.to_owned()),
             sender: FileSender::Mover,
             notation: Notation::of(&self.clock.directory()),
@@ -80,15 +85,16 @@ impl MovingCustomers {
     }
 
     /// With `preview` in the options nothing is kept, not even the file. Points wait for the first programme if there
-    /// is none yet.
+    /// is none yet. With the [`MovingCustomers::next_owner`] of the first try, the undo covers earlier tries too.
     pub async fn import(
         &self,
         who: &str,
         name: &str,
         file: SentFile,
         mut options: FileOptions,
+        first_owner: Option<u64>,
     ) -> Result<ImportReport, FlowError> {
-        let flow = self.flow(who);
+        let flow = self.flow(who, first_owner);
         let mut report = flow.new_report(name, options.clone())?;
         flow.check(file.clone(), &mut report).await?;
         if report.columns.has("points") && self.ask(|root, _| root.programmes().is_empty()).await? {
@@ -105,7 +111,11 @@ impl MovingCustomers {
     }
 
     pub async fn undo(&self, who: &str, import: &str) -> Result<ImportReport, FlowError> {
-        self.flow(who).undo(Some(import)).await
+        self.flow(who, None).undo(Some(import)).await
+    }
+
+    pub async fn next_owner(&self) -> Result<u64, FlowError> {
+        Ok(self.ask(|root, _| root.next_owner()).await?)
     }
 
     pub async fn records(&self) -> Result<Vec<CustomerRecord>, FlowError> {

@@ -1,4 +1,4 @@
-bad-country = “{ $given }” is not a country of the list.
+bad-country = “{ $given }” is not a country of the list: choose “other”
 bad-second-currency = This country does not trade in { $currency }. All stores of a business share one currency, so a store with another one needs its own installation.
 bad-store-currency = The store “{ $store }” is in a country with another currency.
 bad-business-missing = Set up the business first: its country decides the currency.

@@ -69,7 +69,9 @@ impl Sample {
         let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
         detector.feed(&bytes, true);
         let is_enough = bytes.iter().filter(|byte| !byte.is_ascii()).count() >= STATISTICS_BYTES_MIN;
-        let guess = detector.guess((!is_enough).then_some(b"fr"), Utf8Detection::Deny);
+        // Names with "ñ" look Polish to the detector, so another Latin code page must win clearly.
+        let is_western = !is_enough || !is_non_latin(&bytes);
+        let guess = detector.guess(is_western.then_some(b"fr"), Utf8Detection::Deny);
         // The detector is made for prose. It misreads a few words, and takes names in capitals for KOI8 or Greek.
         if !is_non_latin(&bytes) || (is_enough && !guess.is_single_byte()) {
             return guess;

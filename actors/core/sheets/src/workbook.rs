@@ -48,8 +48,15 @@ fn cell_text<'a>(value: &'a Data, format: &str) -> Cow<'a, str> {
         Data::Float(number) => number_text(*number, format).into(),
         Data::Int(number) => number_text(*number as f64, format).into(),
         Data::DateTime(moment) => {
-            let (year, month, day, ..) = moment.to_ymd_hms_milli();
-            format!("{year:04}-{month:02}-{day:02}").into()
+            let (year, month, day, hour, minute, second, _) = moment.to_ymd_hms_milli();
+            let date = format!("{year:04}-{month:02}-{day:02}");
+            let time = format!("{hour:02}:{minute:02}:{second:02}");
+            match moment.as_f64() {
+                // A time of day is a fraction of a day before the first date.
+                0.0..1.0 => time.into(),
+                _ if time == "00:00:00" => date.into(),
+                _ => format!("{date} {time}").into(),
+            }
         }
         other => other.to_string().into(),
     }

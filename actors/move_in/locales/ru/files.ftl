@@ -21,6 +21,8 @@ import-own-rates-yes = Да, по ставке каждого товара
 import-own-rates-no = Нет, считать без налога
 
 ## Warnings and remarks. Examples follow each.
+import-note-odd-amounts = Чеки, где сумма после скидки не равна сумме до неё за вычетом скидки; проверьте значение этих столбцов ({ $count })
+import-note-no-numbers = Нет столбца с номером чека, поэтому каждая строка считается чеком
 import-note-other-total = Чеки, итог которых не равен сумме строк; остаток сохранён как сумма без товара ({ $count })
 import-note-rows-apart = Чеки, строки которых стоят врозь, собраны вместе ({ $count })
 import-note-total-rows = Строки итогов пропущены ({ $count })

@@ -21,6 +21,8 @@ import-own-rates-yes = Так, за ставкою кожного товару
 import-own-rates-no = Ні, рахувати без податку
 
 ## Warnings and remarks. Examples follow each.
+import-note-odd-amounts = Чеки, де сума після знижки не дорівнює сумі до неї мінус знижка; перевірте значення цих стовпців ({ $count })
+import-note-no-numbers = Немає стовпця з номером чека, тому кожен рядок вважається чеком
 import-note-other-total = Чеки, підсумок яких не дорівнює сумі рядків; решту збережено як суму без товару ({ $count })
 import-note-rows-apart = Чеки, рядки яких стоять нарізно, зібрано разом ({ $count })
 import-note-total-rows = Рядки підсумків пропущено ({ $count })

@@ -1,8 +1,10 @@
 //! Decides which columns have stock, and of which shop.
 
+use std::collections::BTreeSet;
+
 use domain::barcode::looks_like_gtin;
 use domain::validation::ValidationError;
-use imports::{HeadingMeaning, ImportReport, ImportTable};
+use imports::{HeadingMeaning, ImportQuestion, ImportReport, ImportTable, Phrase};
 use sheets::{Row, cell};
 
 use super::{OpeningContext, STOCK};
@@ -94,6 +96,25 @@ fn propose(context: &OpeningContext, report: &mut ImportReport) -> Result<(), Va
     Ok(())
 }
 
+/// Two quantities of one shop must not be added up, since one may be a threshold.
+fn one_for_each_shop(columns: Vec<ShopColumn>, report: &mut ImportReport) -> Vec<ShopColumn> {
+    let mut kept = columns.clone();
+    for shop in BTreeSet::from_iter(columns.iter().map(|column| &column.shop)) {
+        let rivals = Vec::from_iter(columns.iter().filter(|column| column.shop == *shop).map(|column| column.at));
+        if rivals.len() < 2 {
+            continue;
+        }
+        let text = STOCK.phrase(|words| words.text("import-which-column", &[("field", words.label("quantity"))]));
+        let mut question = ImportQuestion::new(format!("quantity:{}", rivals[0] + 1), text);
+        for at in rivals {
+            question = question.choice(format!("#{}", at + 1), Phrase::verbatim(&report.columns.all[at].name));
+        }
+        let answer = report.ask(question);
+        kept.retain(|column| column.shop != *shop || answer == Some(format!("#{}", column.at + 1)));
+    }
+    kept
+}
+
 impl StockColumns {
     pub(super) fn settle(
         table: &ImportTable,
@@ -114,8 +135,10 @@ impl StockColumns {
             };
             Vec::from_iter(all.iter().map(|at| ShopColumn { at: *at, shop: shop(*at) }))
         };
-        let quantities = of_shops("quantity");
+        let rivals = of_shops("quantity");
         let mut leasts = of_shops("least");
+        let quantities = one_for_each_shop(rivals, report);
+        let columns = &report.columns;
         if let ([quantity], [least]) = (&quantities[..], &mut leasts[..]) {
             least.shop.clone_from(&quantity.shop);
         }

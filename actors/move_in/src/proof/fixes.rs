@@ -100,6 +100,8 @@ impl ItemFix {
             ItemCorrection::Tax(tax) => taxed(tax, stored?),
             ItemCorrection::Unit(unit) => Item { unit: *unit, ..stored? },
             ItemCorrection::AllowDiscounts => Item { discountable: true, ..stored? },
+            // The receipts spell one code in two ways.
+            ItemCorrection::Add { .. } if stored.is_none() && items.with_code(&self.code).is_some() => return None,
             ItemCorrection::Add { name, price, tax, unit } => stored.unwrap_or_else(|| {
                 let blank = Item::new(ItemCode(self.code.clone()), name.clone(), Money::ZERO, VatRate::None);
                 taxed(tax, Item { price: *price, unit: *unit, ..blank })

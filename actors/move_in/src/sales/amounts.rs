@@ -27,6 +27,8 @@ pub(super) struct SettledReceipt {
     pub(super) stated: Money,
     /// The stated total has this much beyond its lines, which became a line of its own.
     pub(super) unexplained: Money,
+    /// A line's amount before the discount, its discount and its amount after that do not fit together.
+    pub(super) has_odd_amounts: bool,
     pub(super) tips: Money,
     pub(super) gift_cards: Money,
 }
@@ -62,7 +64,9 @@ impl ExactLine<'_> {
         let by_rate = raw.discount_rate.zip(listed).map(|(rate, listed)| listed * rate);
         let discount = amounts.get(Discount).map(|discount| signed(discount.abs())).or(by_rate).unwrap_or_default();
         // A subtotal may stand before the discount.
-        let net = amounts.get(Net).map(signed).filter(|net| discount.is_zero() || Some(*net) != listed);
+        let is_before_discount =
+            |net: &Decimal| !discount.is_zero() && Some(*net) == listed && discount.abs() <= net.abs();
+        let net = amounts.get(Net).map(signed).filter(|net| !is_before_discount(net));
         ExactLine {
             raw,
             quantity: signed(quantity),
@@ -71,6 +75,13 @@ impl ExactLine<'_> {
             tax: amounts.get(Tax).map(signed),
             paid: paid.map(signed),
         }
+    }
+
+    fn has_odd_amounts(&self) -> bool {
+        let [Some(gross), Some(discount), Some(net)] = [Gross, Discount, Net].map(|it| self.raw.amounts.get(it)) else {
+            return false;
+        };
+        gross != net && !to_money(gross.abs() - discount.abs() - net.abs()).is_zero()
     }
 
     fn has_amounts(&self) -> bool {
@@ -258,5 +269,6 @@ pub(super) fn settle(raw: &RawReceipt, habits: &FileHabits, store: &str) -> Sett
     });
     let stated = stated + shipping - refunded - card_lines;
     let gift_cards = of_all_rows(GiftCards) + card_lines;
-    SettledReceipt { sale, refund, stated, unexplained, tips: of_all_rows(Tip), gift_cards }
+    let has_odd_amounts = exact.iter().any(ExactLine::has_odd_amounts);
+    SettledReceipt { sale, refund, stated, unexplained, has_odd_amounts, tips: of_all_rows(Tip), gift_cards }
 }

@@ -77,8 +77,14 @@ fn propose(report: &mut ImportReport) -> Result<(), ValidationError> {
         return Ok(());
     }
 
-    let marks =
+    let mut marks =
         report.unknown_columns(|text| text.contains(char::is_numeric) && !text.contains(['.', ':']) && !is_date(text));
+    let has_links = |at: &usize| report.first_values(*at).first().is_some_and(|text| text.starts_with("http"));
+    // Some exports name a receipt only in the link to it.
+    marks.splice(
+        0..0,
+        (0..report.columns.all.len()).filter(|at| report.columns.all[*at].field.is_none()).filter(has_links),
+    );
     let words = report.unknown_columns(|text| text.contains(char::is_alphabetic) && !is_date(text));
     let has_fractions = |at: &usize| report.first_values(*at).iter().any(|text| text.contains(['.', ',']));
     let fractions = Vec::from_iter(numbers.iter().copied().filter(has_fractions));
@@ -96,6 +102,21 @@ fn propose(report: &mut ImportReport) -> Result<(), ValidationError> {
         }
     }
     Ok(())
+}
+
+/// Where prices include tax, some tills call the total "Gross Sales". It is then the net amount and the tax.
+fn find_total_named_gross(table: &ImportTable, report: &mut ImportReport) {
+    let columns = &report.columns;
+    let Some(gross) = columns.of("gross").filter(|at| !columns.all[*at].is_chosen) else { return };
+    let figure = |row: &Row, field| cell::figure(text_at(row, columns.of(field)), table.sheet.decimals()).ok();
+    let is_total = |row: &Row| {
+        let tax = figure(row, "tax").filter(|tax| !tax.is_zero())?;
+        Some(figure(row, "gross")? - figure(row, "net")? == tax)
+    };
+    let verdicts = Vec::from_iter(table.first_rows.iter().filter_map(is_total));
+    if verdicts.iter().filter(|is_total| **is_total).count() * 2 > verdicts.len() {
+        report.columns.all[gross].field = (!columns.has("total")).then_some("total");
+    }
 }
 
 impl SalesColumns {
@@ -126,7 +147,11 @@ impl SalesColumns {
         if !is_of_lines {
             report.questions.retain(|question| question.key != "column:name");
         }
+        find_total_named_gross(table, report);
         propose(report)?;
+        if is_of_lines && !report.columns.has("number") {
+            report.warn("no-numbers", "", report.name.clone());
+        }
 
         let columns = &report.columns;
         let register = columns.of("register");

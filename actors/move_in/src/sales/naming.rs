@@ -24,6 +24,8 @@ pub(crate) struct SaleNamer {
     pub(crate) without_item: String,
     /// It has what was found for a line's code and name.
     pub(crate) spellings: HashMap<[String; 2], NamedItem>,
+    /// It has the first spelling of each code that no item has, by that code in capitals.
+    pub(crate) unknown_codes: HashMap<String, String>,
 }
 
 #[derive(Clone)]
@@ -33,21 +35,21 @@ pub(crate) struct NamedItem {
 }
 
 impl SaleNamer {
-    fn find(&self, line: &PastLine) -> NamedItem {
+    fn find(&mut self, line: &PastLine) -> NamedItem {
         let classes = self.own_rates.as_ref().map_or(&[][..], |rules| &rules.classes);
-        let usual = classes.first().map(|class| class.rate()).or(self.own_rates.as_ref().map(|it| it.default_vat));
-        let item = self.items.sold_as(&line.code, &line.name).filter(|_| line.code != AMOUNT_CODE_PREFIX);
-        let own_code = [&line.code, &line.name].into_iter().find(|text| !text.is_empty());
-        let own_code = own_code.map_or(AMOUNT_CODE_PREFIX, String::as_str);
-        NamedItem {
-            code: item.map_or_else(|| format!("{own_code:.CODE_CHARS_MAX$}"), |item| item.code.0.clone()),
-            rate: item.map(|item| item.rate_among(classes)).or(usual).unwrap_or(VatRate::None),
+        if let Some(item) = self.items.sold_as(&line.code, &line.name).filter(|_| line.code != AMOUNT_CODE_PREFIX) {
+            return NamedItem { code: item.code.0.clone(), rate: item.rate_among(classes) };
         }
+        let own_code = [&line.code, &line.name].into_iter().find(|text| !text.is_empty());
+        let own_code = format!("{:.CODE_CHARS_MAX$}", own_code.map_or(AMOUNT_CODE_PREFIX, String::as_str));
+        let rate = self.own_rates.as_ref().map_or(VatRate::None, |rules| self.items.usual_rate(rules));
+        NamedItem { code: self.unknown_codes.entry(own_code.to_uppercase()).or_insert(own_code).clone(), rate }
     }
 
     pub(crate) fn name(&mut self, OldSale { mut receipt, customer }: OldSale) -> PastSale {
         if self.spellings.len() > SPELLINGS_MAX {
             self.spellings.clear();
+            self.unknown_codes.clear();
         }
         for line in &mut receipt.lines {
             let spelling = [line.code.clone(), line.name.clone()];

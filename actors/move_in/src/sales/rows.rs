@@ -22,6 +22,8 @@ const WAITING_LINES_MAX: usize = 300_000;
 const AMOUNT_MAX: i64 = 999_999_999;
 const QUANTITY_MAX: i64 = 9_999_999;
 const TEXT_CHARS_MAX: usize = 120;
+/// Some tills write a tip as a line with one of these names.
+const TIP_LINES: [&str; 3] = ["tip", "tips", "gratuity"];
 
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum SaleAmount {
@@ -268,7 +270,11 @@ impl<'a> ReceiptGrouper<'a> {
         }
         receipt.day = clock.day_rule().day_of(receipt.at, None);
 
-        let number = text_at(row, columns.number);
+        let mut number = text_at(row, columns.number);
+        if number.starts_with("http") {
+            let ids = number.split(['/', '?', '=']).skip(3).filter(|part| part.contains(char::is_numeric));
+            number = ids.max_by_key(|id| id.len()).unwrap_or(number);
+        }
         // Receipts whose numbers a spreadsheet has rounded would be taken for one.
         cell::code(number.trim_end_matches(".0")).map_err(|invalid| invalid.within("number", ""))?;
         receipt.number = short_text(number);
@@ -361,6 +367,14 @@ impl<'a> ReceiptGrouper<'a> {
         }
         let variant = Some(text_at(row, columns.variant)).filter(|variant| is_variant(variant));
         let name = text_at(row, columns.name);
+        let is_tip =
+            text_at(row, columns.code).is_empty() && TIP_LINES.iter().any(|tip| name.eq_ignore_ascii_case(tip));
+        if is_tip && amounts.get(SaleAmount::Tip).is_none() {
+            let stated =
+                [SaleAmount::Total, SaleAmount::Net, SaleAmount::Gross].into_iter().find_map(|it| amounts.get(it));
+            *receipt.head.0[SaleAmount::Tip as usize].get_or_insert_default() += stated.unwrap_or(listed);
+            return Ok(());
+        }
         let taxable = text_at(row, columns.taxable);
         receipt.lines.push(RawLine {
             code: short_text(text_at(row, columns.code)),

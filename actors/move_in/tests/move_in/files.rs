@@ -112,3 +112,53 @@ async fn a_damaged_or_foreign_file_is_refused_with_its_cause_and_changes_nothing
     assert!(shop.office.send(PAGE, &[("do", "move")]).await.is_err());
     shop.close().await;
 }
+
+#[actix::test]
+async fn headings_that_mean_other_things_elsewhere_are_told_by_their_values() {
+    let shop = MovingShop::open().await;
+    let with_tax = "Date,Item,Qty,Product Sales,Discounts,Net Sales,Tax,Gross Sales,Details,Location
+2026-03-01,Rum,1,$78.00,($8.00),$70.00,$7.00,$77.00,https://till.example/sales/x7Kq9mZ2/by-unit/L1,Harbour
+2026-03-01,Gin,1,$80.00,($80.00),$0.00,$0.00,$0.00,https://till.example/sales/x7Kq9mZ2/by-unit/L1,Harbour
+";
+    shop.upload("cellar.csv", with_tax).await.unwrap();
+    shop.answer("“Receipt number”. Is it one of these columns? Details", "column:number=#9").await;
+    let with_tip =
+        "Name,Subtotal,Taxes,Total,Discount Amount,Created at,Lineitem quantity,Lineitem name,Lineitem price,Location
+#7,50.00,0.00,52.50,0.00,2026-03-02 10:00:00 -0500,1,Tip,2.50,Harbour
+#7,,,,,2026-03-02 10:00:00 -0500,1,Hat,50.00,
+";
+    shop.upload("orders.csv", with_tip).await.unwrap();
+    let items =
+        "Handle,REF,Nombre,Precio [Harbour],En inventario [Harbour],Existencias bajas [Harbour]\nte,1,Té,2.00,120,30\n";
+    shop.upload("items.csv", items).await.unwrap();
+    shop.upload("count.csv", "SKU,In stock [Main St],In stock soon [Main St]\n1,7,50\n").await.unwrap();
+    shop.answer("Which column is “Quantity”?", "quantity:2=#2").await;
+    let people = "First Name,Email,Address_1 Street Line 1,Address_1 City\nAnn,ann@example.com,1 Elm St,Reno\n";
+    shop.upload("people.csv", people).await.unwrap();
+
+    let page = shop.press(&[("do", "move")]).await;
+    for words in ["120 in stock", "· 7 in stock", "One tip ($2.50)"] {
+        assert!(page.contains(words), "{words}: {page}");
+    }
+    let days = shop.report("sales?by=day", &["receipts", "sales", "returns", "goods_discounts"]).await;
+    assert_eq!(days, ["1 77.00 0.00 88.00", "1 50.00 0.00 0.00"]);
+    assert!(shop.html("/accounts/1").await.contains("1 Elm St, Reno"));
+    shop.close().await;
+}
+
+#[actix::test]
+async fn a_workbook_keeps_the_times_of_its_sales() {
+    let shop = MovingShop::open().await;
+    let mut book = rust_xlsxwriter::Workbook::new();
+    let sheet = book.add_worksheet();
+    let shown = |code| rust_xlsxwriter::Format::new().set_num_format(code);
+    sheet.write_row(0, 0, ["Receipt", "Total", "Store", "Date", "Time"]).unwrap();
+    sheet.write_row(1, 0, ["1", "5.00", "Harbour"]).unwrap().write_row(2, 0, ["2", "7.00", "Harbour"]).unwrap();
+    sheet.write_number_with_format(1, 3, 46_150.75, &shown("m/d/yy h:mm")).unwrap();
+    sheet.write_number_with_format(2, 3, 46_150.0, &shown("m/d/yy")).unwrap();
+    sheet.write_number_with_format(2, 4, 0.375, &shown("h:mm:ss")).unwrap();
+    shop.upload("sales.xlsx", book.save_to_buffer().unwrap()).await.unwrap();
+    shop.press(&[("do", "move")]).await;
+    assert_eq!(shop.report("sales?by=hour", &["hour", "sales"]).await, ["09 7.00", "18 5.00"]);
+    shop.close().await;
+}

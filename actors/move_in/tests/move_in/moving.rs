@@ -3,13 +3,14 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
 
 use program::http::public::{FileFetcher, is_public};
 use reqwest::{Method, StatusCode};
 use sandbox::in_system;
-use sandbox::office::Office;
+use sandbox::office::{Office, until_ok};
 use sandbox::shop::Shop;
-use serde_json::Value;
+use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
 use super::{MovingShop, PAGE, picture, zipped};
@@ -162,7 +163,7 @@ fn after_the_first_sale_nothing_is_undone_and_a_later_file_leaves_the_stock_alon
             let ended = async || {
                 Some(owner.page(PAGE).await).filter(|page| page.contains("You have moved in")).ok_or(String::new())
             };
-            sandbox::office::until_ok("the move has ended", ended).await
+            until_ok("the move has ended", ended).await
         };
         assert!(move_in("SKU,Name,Price,Stock\nTEA,Tea,2.00,10\n").await.contains("Undo the move"));
         shop.run("{\"do\":\"settle\"}\n{\"do\":\"sell\",\"code\":\"TEA\"}\n{\"do\":\"pay\",\"tender\":\"cash\",\"amount\":\"2.00\"}\n{\"do\":\"settle\"}").await;
@@ -175,7 +176,7 @@ fn after_the_first_sale_nothing_is_undone_and_a_later_file_leaves_the_stock_alon
             let quantities = Vec::from_iter(found.values().map(ToString::to_string));
             if quantities == ["4", "9"] { Ok(()) } else { Err(format!("{found:?}")) }
         };
-        sandbox::office::until_ok("the sale has left the stock", levels).await;
+        until_ok("the sale has left the stock", levels).await;
         shop.close().await;
     });
 }
@@ -256,5 +257,43 @@ async fn a_program_moves_in_by_rest() {
     assert_eq!(state["files"][1]["parts"][0]["tally"]["value"]["ours"], "25.80");
     let (status, _) = shop.office.json(Method::POST, "/api/v1/move-in/steps/move", Value::Null).await;
     assert_eq!(status, StatusCode::UNPROCESSABLE_ENTITY);
+    shop.close().await;
+}
+
+#[actix::test]
+async fn an_undo_also_takes_back_the_gift_cards_that_came_in_before_a_restart() {
+    let shop = MovingShop::open().await;
+    let rows = String::from_iter((0..1_500).map(|number| format!("77830000{number:08},10.00\n")));
+    shop.upload("cards.csv", format!("Gift card number,Balance\n{rows}")).await.unwrap();
+    shop.html(PAGE).await;
+    shop.office
+        .as_admin(Method::POST, "/api/v1/move-in/steps/move")
+        .timeout(Duration::from_millis(100))
+        .send()
+        .await
+        .ok();
+    let has_first = async |shop: &MovingShop| shop.office.get("/accounts/1").await.1.contains("10.00");
+    until_ok("the first cards are in", async || has_first(&shop).await.then_some(()).ok_or(String::new())).await;
+    let Office { node, folder, .. } = shop.office;
+    node.shutdown().await;
+
+    let shop = MovingShop { office: Office::open_in(folder).await };
+    assert!(shop.text(PAGE).await.contains("You have moved in"));
+    assert!(has_first(&shop).await);
+    assert!(shop.press(&[("do", "undo")]).await.contains("The move was undone."));
+    assert!(!has_first(&shop).await);
+    shop.close().await;
+}
+
+#[actix::test]
+async fn sold_goods_that_are_no_items_get_the_usual_rate_and_one_spelling() {
+    let shop = MovingShop::open().await;
+    shop.put("till-settings/tax", json!({ "price_vat": "included" })).await;
+    shop.upload("items.csv", "code,name,price,vat\nTEA,Tea,1.20,20\n").await.unwrap();
+    let sales = "Receipt,Date,SKU,Qty,Price,Store\n1,2026-05-01,J1A,1,6.00,Harbour\n2,2026-05-01,j1a,1,6.00,Harbour\n";
+    shop.upload("sales.csv", sales).await.unwrap();
+    shop.answer("The file names no tax", "own-rates=yes").await;
+    shop.press(&[("do", "move")]).await;
+    assert_eq!(shop.sales("product").await, ["J1A 12.00 0.00 2.00"]);
     shop.close().await;
 }

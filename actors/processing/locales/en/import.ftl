@@ -69,5 +69,6 @@ import-too-many-rows = the file has more than { $max } rows: split it
 import-one-programme = points need exactly one published programme
 import-which-programme = the file has points: give the number of their programme
 import-note-shared-contact = Customers who come in without a phone or mail address that somebody else has ({ $count })
+import-note-unread-phones = These columns have phones that are not read, since they may be somebody else’s. To take them, choose Phone for the column
 import-note-joined = Rows that repeat a customer and were joined with them ({ $count })
 import-note-no-programme = The points are kept, and can be spent once you have set up a programme of points (Customers → Loyalty).

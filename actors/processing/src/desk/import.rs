@@ -61,6 +61,8 @@ pub(crate) struct CustomerTally {
     pub(crate) bad: Vec<BadCustomerRow>,
     additions: Vec<ChangedRow>,
     changes: Vec<ChangedRow>,
+    /// An interrupted run of this import has opened the customers from this number on, and its undo is lost.
+    pub(crate) first_resumed: Option<u64>,
 }
 
 /// A mistake with the name of its column.
@@ -93,12 +95,25 @@ impl CustomerTally {
         let mut imported = Vec::new();
         for entry in entries {
             match self.plan(root, entry, now.moment.day) {
-                Some(customer) if customer.owner == 0 => imported.push(open(root, customer, entry, by, now)?),
+                Some(customer) if customer.owner == 0 => {
+                    self.first_resumed = None;
+                    imported.push(open(root, customer, entry, by, now)?);
+                }
                 Some(customer) => imported.push(ImportedCustomer::update(root, customer)?),
-                None => {}
+                None => imported.extend(self.resume(root, entry)?),
             }
         }
         Ok(imported)
+    }
+
+    /// Returns what undoes an unchanged row, if the interrupted run has opened its customer for it.
+    fn resume(&mut self, root: &Root, entry: &CustomerEntry) -> Result<Option<ImportedCustomer>, ChangeError> {
+        let Some(first) = self.first_resumed else { return Ok(None) };
+        let stored = merged(root, entry, &self.programmes).ok().and_then(|(stored, _)| stored);
+        let Some(customer) = stored.filter(|customer| customer.owner >= first) else { return Ok(None) };
+        // Customers were opened in the order of the rows, so a later row that finds this one has not opened it.
+        self.first_resumed = Some(customer.owner + 1);
+        Ok(Some(ImportedCustomer::opened(root, customer.owner, openings(customer, entry)?)?))
     }
 
     /// Record a row, and return the customer to save, if any.
@@ -305,6 +320,18 @@ fn blank(entry: &CustomerEntry, programmes: &[u32]) -> Customer {
     }
 }
 
+fn openings(customer: &Customer, entry: &CustomerEntry) -> Result<Vec<DeskAction>, ChangeError> {
+    let opening = |(wallet, amount)| {
+        let account = wallet_of(customer, wallet, None).ok_or(ChangeError::NoWallet)?;
+        let lot = Some(LotTerms { expires_on: entry.last_day(), ..LotTerms::NONE });
+        Ok(match wallet {
+            Wallet::Points => DeskAction::Give { account, amount, campaign: 0, lot },
+            _ => DeskAction::TopUp { account, amount, tender: IMPORTED_TENDER, lot },
+        })
+    };
+    entry.opening_balances().map(opening).collect()
+}
+
 fn open(
     root: &mut Root,
     mut customer: Customer,
@@ -314,16 +341,9 @@ fn open(
 ) -> Result<ImportedCustomer, ChangeError> {
     // A blocked customer takes no money, so the block comes last.
     customer.owner = root.open_customer(Customer { blocked: false, ..customer.clone() })?;
-    let mut openings = Vec::new();
-    for (wallet, amount) in entry.opening_balances() {
-        let account = wallet_of(&customer, wallet, None).ok_or(ChangeError::NoWallet)?;
-        let lot = Some(LotTerms { expires_on: entry.last_day(), ..LotTerms::NONE });
-        let action = match wallet {
-            Wallet::Points => DeskAction::Give { account, amount, campaign: 0, lot },
-            _ => DeskAction::TopUp { account, amount, tender: IMPORTED_TENDER, lot },
-        };
+    let openings = openings(&customer, entry)?;
+    for action in &openings {
         submit(root, new_operation(), by.clone(), action.clone(), now)?;
-        openings.push(action);
     }
     if customer.blocked {
         root.update_customer(customer.owner, |customer| customer.blocked = true)?;

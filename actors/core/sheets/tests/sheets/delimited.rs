@@ -158,3 +158,10 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn many_spanish_names_are_not_taken_for_polish() {
+    let names = "1;Castaño\r\n2;Peña\r\n3;José\r\n".repeat(20);
+    let sheet = open(WINDOWS_1252.encode(&format!("code;name\r\n{names}")).0).unwrap();
+    assert!(sheet.source().to_string().contains("windows-1252"));
+}

@@ -109,6 +109,11 @@ impl Root {
         Ok(owner)
     }
 
+    /// Whoever is opened from now on has at least this number.
+    pub fn next_owner(&self) -> u64 {
+        self.meta.next_owner
+    }
+
     /// Change a customer's data and increment its version.
     pub fn update_customer(&mut self, owner: u64, change: impl FnOnce(&mut Customer)) -> Result<(), PeopleError> {
         let mut customer = self.people.get(owner).ok_or(PeopleError::Unknown(owner))?.clone();
