@@ -3,7 +3,6 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::time::Duration;
 
 use program::http::public::{FileFetcher, is_public};
 use reqwest::{Method, StatusCode};
@@ -266,13 +265,8 @@ async fn an_undo_also_takes_back_the_gift_cards_that_came_in_before_a_restart() 
     let rows = String::from_iter((0..1_500).map(|number| format!("77830000{number:08},10.00\n")));
     shop.upload("cards.csv", format!("Gift card number,Balance\n{rows}")).await.unwrap();
     shop.html(PAGE).await;
-    shop.office
-        .as_admin(Method::POST, "/api/v1/move-in/steps/move")
-        .timeout(Duration::from_millis(100))
-        .send()
-        .await
-        .ok();
-    let has_first = async |shop: &MovingShop| shop.office.get("/accounts/1").await.1.contains("10.00");
+    shop.office.send(PAGE, &[("do", "move")]).await.unwrap();
+    let has_first = async |shop: &MovingShop| shop.office.get("/accounts/1").await.1.contains("Gift card import");
     until_ok("the first cards are in", async || has_first(&shop).await.then_some(()).ok_or(String::new())).await;
     let Office { node, folder, .. } = shop.office;
     node.shutdown().await;
@@ -281,7 +275,10 @@ async fn an_undo_also_takes_back_the_gift_cards_that_came_in_before_a_restart() 
     assert!(shop.text(PAGE).await.contains("You have moved in"));
     assert!(has_first(&shop).await);
     assert!(shop.press(&[("do", "undo")]).await.contains("The move was undone."));
-    assert!(!has_first(&shop).await);
+    for card in ["/accounts/1", "/accounts/1500"] {
+        let page = shop.text(card).await;
+        assert!(page.contains("Gift $0.00") && page.contains("closed"), "{page}");
+    }
     shop.close().await;
 }
 
