@@ -31,7 +31,7 @@ pub(crate) static STOCK: ImportKind =
 
 const COUNTS_MAX: usize = 2_000_000;
 const SUPPLIER_CHARS_MAX: usize = 200;
-/// With the largest quantity, a higher cost would make more than the largest amount.
+/// A higher cost times the largest quantity would exceed the largest amount.
 const COST_MAX: i64 = 99_999_999;
 const LEAVE_OUT: &str = "-";
 

@@ -119,11 +119,18 @@ impl Mover<'_> {
     }
 
     /// A file that is no picture is a failure of that picture only.
-    async fn put_picture(&self, codes: &[String], file: Vec<u8>) -> Result<Result<(), String>, FlowError> {
+    async fn put_picture(
+        &self,
+        name: &str,
+        codes: &[String],
+        file: Vec<u8>,
+        failures: &mut PictureFailures,
+    ) -> Result<(), FlowError> {
         match self.desk.ports.put_picture(&self.task.who, codes, file).await {
-            Err(FlowError::Invalid(invalid)) => Ok(Err(self.words.explain(&invalid))),
-            other => other.map(Ok),
+            Err(FlowError::Invalid(invalid)) => failures.add(name, self.words.explain(&invalid)),
+            other => other?,
         }
+        Ok(())
     }
 
     fn remark_on(&self, failures: &PictureFailures) {
@@ -158,12 +165,9 @@ impl Mover<'_> {
             };
             let (file, rest) = blocking(unpack).await?;
             archive = rest;
-            let outcome = match file {
-                Ok(file) => self.put_picture(&items, file).await?,
-                Err(invalid) => Err(self.words.explain(&invalid)),
-            };
-            if let Err(why) = outcome {
-                failures.add(&entry.name, why);
+            match file {
+                Ok(file) => self.put_picture(&entry.name, &items, file, &mut failures).await?,
+                Err(invalid) => failures.add(&entry.name, self.words.explain(&invalid)),
             }
         }
         self.remark_on(&failures);
@@ -196,12 +200,9 @@ impl Mover<'_> {
             done += 1;
             WorkProgress::advance(&self.desk.progress, done as u64, total as u64);
             in_a_row = if file.is_ok() { 0 } else { in_a_row + 1 };
-            let outcome = match file {
-                Ok(file) => self.put_picture(&items, file).await?,
-                Err(why) => Err(why),
-            };
-            if let Err(why) = outcome {
-                failures.add(&address, why);
+            match file {
+                Ok(file) => self.put_picture(&address, &items, file, &mut failures).await?,
+                Err(why) => failures.add(&address, why),
             }
         }
         failures.count += total - done;

@@ -93,7 +93,7 @@ impl Importer for SalesImporter<'_> {
     }
 }
 
-/// With a `scratch` folder all receipts are kept, on disk.
+/// All receipts are kept on disk if a `scratch` folder is given.
 fn read(
     table: ImportTable,
     context: &SalesContext,

@@ -38,7 +38,7 @@ pub(super) struct SalesColumns {
     pub(super) time: Option<usize>,
     pub(super) place: Option<usize>,
     pub(super) register: Option<usize>,
-    /// With it, a receipt has one row for its totals and others for its lines and payments.
+    /// A file with this column gives a receipt one row for its totals and others for its lines and payments.
     pub(super) line_type: Option<usize>,
     pub(super) statuses: Vec<usize>,
     pub(super) cancelled: Vec<usize>,

@@ -19,7 +19,7 @@ const SPELLINGS_MAX: usize = 200_000;
 pub(crate) struct SaleNamer {
     pub(crate) items: Arc<ItemLookup>,
     pub(crate) customers: Arc<CustomerClues>,
-    /// With them, each line gets the tax that its item's rate has in it.
+    /// If these rules are given, each line gets the tax that its item's rate has in it.
     pub(crate) own_rates: Option<TaxRules>,
     pub(crate) without_item: String,
     /// It has what was found for a line's code and name.

@@ -18,7 +18,7 @@ use super::{SalesContext, is_variant};
 const LINES_MAX: usize = 5_000;
 /// So many lines of receipts whose rows are apart may wait for their last row.
 const WAITING_LINES_MAX: usize = 300_000;
-/// With these limits no sum of a file can overflow.
+/// These limits keep every sum of a file from overflowing.
 const AMOUNT_MAX: i64 = 999_999_999;
 const QUANTITY_MAX: i64 = 9_999_999;
 const TEXT_CHARS_MAX: usize = 120;
