@@ -1,10 +1,11 @@
 //! Gives the move from another till the catalogue, the stock ledger, the account book and the sales history.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::Arc;
 
 use anyhow::Context;
-use dataserver::import::moving_in::{MINOR, MovingItems, PRICE_UNIT, ReadItems};
+use dataserver::import::moving_in::{MINOR, MovingItems, PRICE_UNIT, ReadItems, RowId, RowItem};
 use dataserver::import::records::RecordImporter;
 use dataserver::pictures::ItemPicture;
 use dataserver::publisher::edits::{EditRow, RowEdit};
@@ -17,10 +18,11 @@ use domain::item::Item;
 use domain::promotion::PromotionRules;
 use imports::{FlowError, ImportReport, Phrase};
 use messages::v1::settings::{SettingsSection, TaxRules};
-use move_in::ports::{FileRequest, ItemsOfFile, MovePorts, PortFuture};
+use move_in::ports::{FileRequest, ItemOrigins, ItemsOfFile, MovePorts, PortFuture};
 use processing::moving_in::MovingCustomers;
 use program::feature::{NodeContext, Registration};
-use program::items::{MovedStock, OpenedStock};
+use program::items::{EarlierImports, ItemOrigin, MovedStock, StorePrices};
+use promotions::book::PromotionBook;
 use stock::{Stock, StockError};
 use trade::past::PastSale;
 use web::http_error::HttpError;
@@ -32,6 +34,7 @@ struct OfficePorts {
     folder: PathBuf,
     catalogue: RecordImporter,
     stock: Stock,
+    prices: PromotionBook,
     customers: MovingCustomers,
     is_alone: bool,
 }
@@ -43,6 +46,11 @@ pub(crate) fn register(context: &mut NodeContext, deps: &HqDeps) -> Registration
         folder: context.folder.clone(),
         catalogue: deps.importer.get().context("moving in needs the catalogue")?.clone(),
         stock: Stock::new(database.clone(), clock.clone()).publishing_to(context.events.clone()),
+        prices: PromotionBook::new(
+            database.clone(),
+            clock.clone(),
+            vec![context.datasets_changed.clone(), deps.published.clone()],
+        ),
         customers: MovingCustomers {
             root: deps.accounts.clone(),
             database: database.clone(),
@@ -81,14 +89,24 @@ impl MovePorts for OfficePorts {
         self.is_alone || self.customers.root.is_open()
     }
 
-    fn import_items<'a>(&'a self, who: &'a str, request: FileRequest) -> PortFuture<'a, ItemsOfFile> {
+    fn import_items<'a>(
+        &'a self,
+        who: &'a str,
+        request: FileRequest,
+        origins: Arc<ItemOrigins>,
+    ) -> PortFuture<'a, ItemsOfFile> {
         Box::pin(async move {
             let ReadItems { report, rows } =
-                self.items(who).import(&request.name, request.file, request.options).await?;
+                self.items(who).import(&request.name, request.file, request.options, origins).await?;
             let unit = report.questions.iter().find(|question| question.key == PRICE_UNIT);
             let has_minor_prices = unit.is_some_and(|question| question.answer.as_deref() == Some(MINOR));
-            let by_line = rows.into_iter().map(|row| (row.line, row.item)).collect();
-            Ok(ItemsOfFile { report, by_line, has_minor_prices })
+            let mut read =
+                ItemsOfFile { report, by_line: BTreeMap::new(), origins: ItemOrigins::new(), has_minor_prices };
+            for RowItem { line, item, id } in rows {
+                read.origins.extend(id.map(|RowId { id, sku }| (id, ItemOrigin { code: item.code.0.clone(), sku })));
+                read.by_line.insert(line, item);
+            }
+            Ok(read)
         })
     }
 
@@ -129,18 +147,18 @@ impl MovePorts for OfficePorts {
         Box::pin(self.edit(who, RowEdit::RemovePicture(ItemCode(code))))
     }
 
-    fn next_customer(&self) -> PortFuture<'_, u64> {
-        Box::pin(self.customers.next_owner())
+    fn customers_snapshot(&self) -> PortFuture<'_, Vec<u8>> {
+        Box::pin(self.customers.snapshot())
     }
 
     fn import_customers<'a>(
         &'a self,
         who: &'a str,
         request: FileRequest,
-        first_customer: Option<u64>,
+        earlier: EarlierImports,
     ) -> PortFuture<'a, ImportReport> {
         let FileRequest { name, file, options } = request;
-        Box::pin(async move { self.customers.import(who, &name, file, options, first_customer).await })
+        Box::pin(async move { self.customers.import(who, &name, file, options, earlier).await })
     }
 
     fn undo_customers<'a>(&'a self, who: &'a str, import: &'a str) -> PortFuture<'a, ImportReport> {
@@ -151,7 +169,11 @@ impl MovePorts for OfficePorts {
         Box::pin(self.customers.records())
     }
 
-    fn open_stock<'a>(&'a self, who: &'a str, reference: &'a str, moved: MovedStock) -> PortFuture<'a, OpenedStock> {
+    fn stock_undo_record<'a>(&'a self, reference: &'a str, moved: &'a MovedStock) -> PortFuture<'a, Vec<u8>> {
+        Box::pin(async move { Ok(self.stock.undo_record(reference, moved).await?) })
+    }
+
+    fn open_stock<'a>(&'a self, who: &'a str, reference: &'a str, moved: MovedStock) -> PortFuture<'a, u64> {
         Box::pin(async move { self.stock.move_in(who, reference, moved).await.map_err(stock_failure) })
     }
 
@@ -165,6 +187,18 @@ impl MovePorts for OfficePorts {
 
     fn clear_history(&self) -> PortFuture<'_, ()> {
         Box::pin(async move { Ok(backoffice::past_sales::clear(&self.database).await?) })
+    }
+
+    fn store_prices<'a>(&'a self, wanted: &'a BTreeMap<String, BTreeSet<String>>) -> PortFuture<'a, StorePrices> {
+        Box::pin(async move { Ok(self.prices.store_prices(wanted).await?) })
+    }
+
+    fn put_store_prices<'a>(&'a self, who: &'a str, reference: &'a str, prices: StorePrices) -> PortFuture<'a, ()> {
+        Box::pin(async move { Ok(self.prices.put_store_prices(who, reference, prices).await?) })
+    }
+
+    fn undo_store_prices<'a>(&'a self, who: &'a str, reference: &'a str) -> PortFuture<'a, ()> {
+        Box::pin(async move { Ok(self.prices.stop_store_prices(who, reference).await?) })
     }
 
     fn promotions(&self) -> PortFuture<'_, PromotionRules> {

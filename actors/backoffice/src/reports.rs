@@ -12,7 +12,7 @@ pub mod four_way;
 pub(crate) mod gaps;
 pub(crate) mod indexed_items;
 pub mod paging;
-mod past_sums;
+pub(crate) mod past_sums;
 mod receipt_rows;
 pub mod reconcile;
 pub mod returns;

@@ -1,5 +1,7 @@
 //! The chain's tax classes, as items refer to them.
 
+use std::collections::BTreeSet;
+
 use domain::item::Item;
 use domain::receipt::PriceVat;
 use domain::tax::{TaxClass, TaxClassId};
@@ -7,20 +9,47 @@ use domain::text::name_form;
 use domain::validation::ValidationError;
 use domain::validation_error;
 use domain::vat::VatRate;
-use program::taxes::read_tax_rules;
+use program::taxes::{read_tax_rules, read_tax_sections};
 use sea_orm::{DatabaseConnection, DbErr};
 
 /// The classes of the chain's section "tax". A store may give them other taxes, but has no items of its own.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TaxClasses {
     classes: Vec<TaxClass>,
+    /// Stores give classes these taxes. It is filled only by [`TaxClasses::read_with_stores`].
+    of_stores: Vec<TaxClass>,
     pub(crate) prices: PriceVat,
 }
 
 impl TaxClasses {
     pub(crate) async fn read(db: &DatabaseConnection) -> Result<TaxClasses, DbErr> {
         let rules = read_tax_rules(db, None).await?;
-        Ok(TaxClasses { classes: rules.classes, prices: rules.price_vat })
+        Ok(TaxClasses { classes: rules.classes, prices: rules.price_vat, of_stores: Vec::new() })
+    }
+
+    pub(crate) async fn read_with_stores(db: &DatabaseConnection) -> Result<TaxClasses, DbErr> {
+        let own = read_tax_sections(db).await?.into_iter().filter(|(store, _)| store.is_some());
+        let mut of_stores = Vec::new();
+        for class in own.flat_map(|(_, rules)| rules.classes) {
+            if !of_stores.contains(&class) {
+                of_stores.push(class);
+            }
+        }
+        Ok(TaxClasses { of_stores, ..TaxClasses::read(db).await? })
+    }
+
+    /// Tells whether the class has just these sorted rates in some store, or in all stores together.
+    pub(crate) fn has_in_stores(&self, class: &TaxClass, wanted: &[VatRate]) -> bool {
+        let rates = |class: &TaxClass| {
+            let mut rates = Vec::from_iter(class.taxes.iter().map(|tax| tax.rate));
+            rates.sort_unstable();
+            rates
+        };
+        let mut versions = self.of_stores.iter().filter(|own| own.id == class.id).map(rates);
+        let of_stores = BTreeSet::from_iter(versions.clone().flatten());
+        let together = BTreeSet::from_iter(of_stores.iter().copied().chain(rates(class)));
+        let marked = BTreeSet::from_iter(wanted.iter().copied());
+        !of_stores.is_empty() && (versions.any(|rates| rates == wanted) || marked == of_stores || marked == together)
     }
 
     /// The first is for goods that name none.

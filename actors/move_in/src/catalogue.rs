@@ -12,6 +12,8 @@ use link::datasets;
 use messages::v1::catalogue::ITEMS;
 use messages::v1::settings::TaxRules;
 
+use crate::ports::ItemOrigins;
+
 /// So many items take about 300 MB.
 const ITEMS_MAX: u64 = 250_000;
 /// The commonest rate is taken from so many items.
@@ -52,6 +54,8 @@ pub struct ItemLookup {
     by_barcode: ItemKeyIndex,
     /// Tills join a name and its variant with different signs, so its keys have none.
     by_name: ItemKeyIndex,
+    /// The earlier till has another SKU than its code for each of these items.
+    old_skus: HashMap<String, String>,
 }
 
 impl ItemLookup {
@@ -76,6 +80,11 @@ impl ItemLookup {
             Some(stored) => *stored = item,
             None => self.items.push(item),
         }
+    }
+
+    pub(crate) fn learn_skus(&mut self, origins: &ItemOrigins) {
+        let renamed = origins.values().filter(|origin| !origin.sku.is_empty() && origin.sku != origin.code);
+        self.old_skus.extend(renamed.map(|origin| (origin.code.clone(), origin.sku.clone())));
     }
 
     /// Returns the rate for goods that are not among the items: that of the first class, or else the commonest one.
@@ -108,13 +117,14 @@ impl ItemLookup {
         self.by_name.find(&sheets::key(name)).map(|at| &self.items[at])
     }
 
-    /// Finds the item of a sold line. Variants may share the code that the line has, so the name tells them apart.
+    /// Finds the item of a sold line. Variants and other items may share the code that the line has, so the name tells them apart.
     pub(crate) fn sold_as(&self, code: &str, name: &str) -> Option<&Item> {
         let by_code = self.with_code(code).or_else(|| self.with_barcode(code));
         let is_sibling = |named: &&Item| {
             by_code.is_none_or(|coded| coded.variant_of.is_some() && coded.variant_of == named.variant_of)
+                || self.old_skus.get(&named.code.0).is_some_and(|sku| sku == code)
         };
-        let may_differ = by_code.is_none_or(|coded| coded.variant_of.is_some());
+        let may_differ = by_code.is_none_or(|coded| coded.variant_of.is_some() || coded.name != name);
         may_differ.then(|| self.with_name(name)).flatten().filter(is_sibling).or(by_code)
     }
 }

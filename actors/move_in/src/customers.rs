@@ -13,11 +13,13 @@ use imports::{FilePhase, ImportReport, SentFile, heading_key, matches_pattern};
 use sheets::{Row, Sheet, cell};
 
 use crate::files::unreadable;
+use crate::origins::CustomerOrigins;
 use crate::tally::{ContentTally, FileAndOurs, MovedContent};
 
 /// Other tills keep these about a customer, and we work them out or do without them.
 const FIGURES_OF_THE_PAST: &str = "*spen*|*visit*|*order*|*count|*transaction*|*lifetime*|*total*|*id|*year to date*|\
-                                   *zip*|*post*code*|*age|*date*|*created*|*updated*|*address*|*fax*|*sold*|*redeemed*";
+                                   *zip*|*post*code*|*age|*date*|*created*|*updated*|*address*|*fax*|*sold*|*redeemed*|\
+                                   *owed*|*owing*|*debt*";
 const PHONE_HEADINGS: &str = "*phone*|*mobile*|home number|work number|*телефон*";
 const OWN_IDS: &str = "id|*customer id|customer no|customer number|client id|reference id|customer code";
 
@@ -80,6 +82,12 @@ pub(crate) fn tally(report: &ImportReport) -> ContentTally {
         .as_ref()
         .map(|total| FileAndOurs { in_file: total.in_file.unwrap_or(total.ours), ours: total.ours });
     tally.value = sums.filter(|sums| is_of_cards || sums.ours > Money::ZERO);
+    let kept = report.notes.iter().find(|note| note.kind == "balances-ignored").and_then(|note| note.examples.first());
+    if let Some(kept) = kept.and_then(|count| count.parse::<u64>().ok()) {
+        tally.leave_out("kept-balances", kept, Money::ZERO);
+        tally.count.ours -= kept.min(tally.count.ours);
+        tally.value = None;
+    }
     let points = report.notes.iter().find(|note| note.kind == "opening-points").and_then(|note| note.examples.first());
     tally.quantity = points.and_then(|points| points.parse::<Quantity>().ok());
     tally
@@ -120,9 +128,20 @@ impl CustomerClues {
         in_order.find_map(|clue| self.0.get(&clue_key(clue))?.as_deref())
     }
 
-    /// Learns the earlier till's own ids from its list of customers, since its receipts may have nothing else.
-    /// `report` is that of the file's import. It blocks.
-    pub(crate) fn learn_ids(&mut self, file: &SentFile, report: &ImportReport) -> Result<(), ValidationError> {
+    /// The earlier till's receipts may have nothing but its own ids.
+    pub(crate) fn learn(&mut self, origins: &CustomerOrigins) {
+        for (key, id) in origins {
+            self.add(key.split_once(':').unwrap_or_default().1, id);
+        }
+    }
+
+    /// Finds the customers of the earlier till's own ids in its list. `report` is that of the file's import. It blocks.
+    pub(crate) fn origins_in(
+        &self,
+        file: &SentFile,
+        report: &ImportReport,
+    ) -> Result<CustomerOrigins, ValidationError> {
+        let mut origins = CustomerOrigins::new();
         let columns = &report.columns;
         let is_own_id = |at: &usize| matches_pattern(&heading_key(&columns.all[*at].name), OWN_IDS);
         let ids = Vec::from_iter((0..columns.all.len()).filter(is_own_id));
@@ -134,9 +153,11 @@ impl CustomerClues {
         while !ids.is_empty() && sheet.next_row(&mut row)? {
             let name = Vec::from_iter(names.iter().map(|at| row.cell(*at))).join(" ");
             let clues = Vec::from_iter(sure.iter().map(|at| row.cell(*at).to_owned()).chain([name]));
-            let Some(id) = self.find(&clues).map(str::to_owned) else { continue };
-            ids.iter().for_each(|at| self.add(row.cell(*at), &id));
+            let Some(id) = self.find(&clues) else { continue };
+            for at in ids.iter().filter(|at| !row.cell(**at).is_empty()) {
+                origins.insert(format!("{}:{}", heading_key(&columns.all[*at].name), row.cell(*at)), id.to_owned());
+            }
         }
-        Ok(())
+        Ok(origins)
     }
 }

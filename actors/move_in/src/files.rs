@@ -167,6 +167,9 @@ fn files_in(name: &str, content: SentFile, scratch: &Path, now_ms: i64) -> Resul
         return Ok(vec![NewFile::of_table(name, content, now_ms)?]);
     };
     let entries = entries(&mut archive);
+    if let Some(inner) = entries.iter().find(|entry| entry.name.to_lowercase().ends_with(".zip")) {
+        return Err(validation_error!("", "move-zip-nested", name = sheets::excerpt(&inner.name)));
+    }
     let is_table = |entry: &&ArchiveEntry| TABLE_ENDINGS.iter().any(|end| entry.name.to_lowercase().ends_with(end));
     let mut files = Vec::new();
     let mut total = 0;

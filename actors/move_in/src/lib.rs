@@ -16,6 +16,7 @@ mod customers;
 mod files;
 mod mover;
 mod opening_stock;
+mod origins;
 mod pages;
 mod pictures;
 mod places;

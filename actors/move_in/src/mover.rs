@@ -5,9 +5,11 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
 use chrono::Days;
-use db::json::{from_json, to_json};
+use db::json::from_json;
 use imports::{FilePhase, FlowError, ImportReport, ImportWords, Importer, SentFile};
 use messages::v1::settings::TaxRules;
+use program::items::{EarlierImports, StorePrices};
+use program::taxes::read_tax_sections;
 use uuid::Uuid;
 
 use crate::catalogue::ItemLookup;
@@ -16,16 +18,18 @@ use crate::files::{self, blocking, unreadable};
 use crate::opening_stock::{ItemRows, OpeningList, StockImporter};
 use crate::pictures::{self, PictureSource};
 use crate::places::StoreChoices;
+use crate::proof::fixes::add_prices;
 use crate::recognition::FileKind;
-use crate::sales::naming::SaleNamer;
+use crate::sales::naming::{OwnRates, SaleNamer};
 use crate::sales::{SALES, SalesImporter, SalesOfFile};
 use crate::state::{LinkedPictures, MoveFile, MoveState, MoveTask, MoveTaskKind, MoveUndo, MovedFile, ReplacedTaxes};
-use crate::survey::{TaxSections, item_tally};
+use crate::survey::{drop_warnings_of_shop_prices, item_tally};
 use crate::tally::ContentTally;
 use crate::worker::{MoveDesk, WorkProgress, WorkStage};
 
 /// The addresses of pictures are stored like a file with this id, since the owner may ask for them later.
 const PICTURE_SOURCES: &str = "picture-sources";
+const CUSTOMERS_SNAPSHOT: &str = "customers-snapshot";
 
 pub(crate) struct Mover<'a> {
     pub(crate) desk: &'a MoveDesk,
@@ -42,6 +46,7 @@ struct FoundOnTheWay {
     customers: Arc<CustomerClues>,
     taxes: TaxRules,
     pictures: Vec<PictureSource>,
+    prices: StorePrices,
     /// It is that of the file that was applied last.
     tally: Option<ContentTally>,
     moved: BTreeMap<String, MovedFile>,
@@ -49,9 +54,7 @@ struct FoundOnTheWay {
 
 impl MoveDesk {
     pub(crate) async fn picture_sources(&self) -> Result<Vec<PictureSource>, FlowError> {
-        let stored = files::load_bytes(&self.database.reader, &self.folder, PICTURE_SOURCES).await?;
-        // A list that was cut off while it was written is made again with the move.
-        Ok(serde_json::from_slice(&stored).unwrap_or_default())
+        self.read_record(PICTURE_SOURCES).await
     }
 
     /// Drops what only an undo needs, since the business has begun to sell or a month has passed.
@@ -66,6 +69,7 @@ impl MoveDesk {
         for id in state.files.iter().filter(|file| file.moved.is_some()).map(|file| &file.id).chain(records) {
             files::delete(&self.database, id).await?;
         }
+        files::delete(&self.database, CUSTOMERS_SNAPSHOT).await?;
         MoveState::change(&self.database, mark).await.map(drop)
     }
 }
@@ -133,7 +137,7 @@ impl<'a> Mover<'a> {
             began_ms: now.timestamp_millis(),
             reference: format!("move-in {}", now.format("%Y-%m-%d %H:%M:%S")),
             counted_since,
-            receipts_before: MoveUndo::count_receipts(db, counted_since).await?,
+            receipts_before: MoveUndo::count_receipts(db, counted_since, None).await?,
             had_history: trade::past::totals(db).await?.receipts > 0,
             ..MoveUndo::default()
         };
@@ -167,13 +171,20 @@ impl<'a> Mover<'a> {
         let desk = self.desk;
         self.begin(state).await?;
         let mut with_stock = Vec::new();
+        let mut origins = Arc::new(desk.item_origins(&ItemLookup::read(&desk.database.reader).await?).await?);
         for file in state.waiting(FileKind::Items) {
-            let read = desk.ports.import_items(&self.task.who, desk.request(file, WorkStage::Items).await?).await?;
+            let request = desk.request(file, WorkStage::Items).await?;
+            let mut read = desk.ports.import_items(&self.task.who, request, origins.clone()).await?;
+            drop_warnings_of_shop_prices(&mut read.report);
             self.note_moved(file, &read.report, Some(item_tally(&read.report)))?;
             with_stock.push((file, Some(ItemRows::of(&read))));
+            Arc::make_mut(&mut origins).extend(read.origins.drain());
+            desk.keep_item_origins(&origins).await?;
         }
-        let items = Arc::new(self.make_fixes(state).await?);
-        let taxes = TaxSections::read(&desk.database.reader).await?.of_chain();
+        let mut items = self.make_fixes(state).await?;
+        items.learn_skus(&origins);
+        let items = Arc::new(items);
+        let taxes = read_tax_sections(&desk.database.reader).await?.remove(&None).unwrap_or_default();
         let stores = StoreChoices::read(&desk.database.reader, &desk.clock.directory(), state).await?;
         self.found.borrow_mut().items = items.clone();
         self.found.borrow_mut().taxes = taxes.clone();
@@ -182,6 +193,7 @@ impl<'a> Mover<'a> {
             let context = desk.stock_context(&items, &stores, rows);
             self.import(StockImporter { context, mover: Some(self) }, file, WorkStage::Stock).await?;
         }
+        self.put_store_prices(state, &items).await?;
         self.move_customers(state).await?;
         for file in state.waiting(FileKind::Sales) {
             let context = desk.sales_context(&stores, &taxes);
@@ -203,11 +215,11 @@ impl<'a> Mover<'a> {
     /// Returns the catalogue as the fixes leave it.
     async fn make_fixes(&self, state: &MoveState) -> Result<ItemLookup, FlowError> {
         let desk = self.desk;
-        let stored = TaxSections::read(&desk.database.reader).await?;
-        let mut fixed = TaxSections(stored.0.clone());
-        fixed.apply_fixes(state);
-        for (store, after) in fixed.0 {
-            let before = stored.0.get(&store);
+        let stored = read_tax_sections(&desk.database.reader).await?;
+        let mut fixed = stored.clone();
+        state.fixes.iter().for_each(|fix| fix.apply_to_taxes(&mut fixed));
+        for (store, after) in fixed {
+            let before = stored.get(&store);
             if before.cloned().unwrap_or_default() == after {
                 continue;
             }
@@ -223,16 +235,38 @@ impl<'a> Mover<'a> {
         Ok(items)
     }
 
+    async fn reference(&self) -> Result<String, FlowError> {
+        Ok(MoveState::read(&self.desk.database.reader).await?.undo.unwrap_or_default().reference)
+    }
+
+    /// Publishes those of the files' and the fixes' prices that are not in force yet.
+    async fn put_store_prices(&self, state: &MoveState, items: &ItemLookup) -> Result<(), FlowError> {
+        let ports = &self.desk.ports;
+        let mut prices = std::mem::take(&mut self.found.borrow_mut().prices);
+        state.fixes.iter().for_each(|fix| fix.apply_to_prices(&mut prices));
+        let wanted = prices.iter().map(|(store, prices)| (store.clone(), prices.keys().cloned().collect())).collect();
+        let documented = ports.store_prices(&wanted).await?;
+        for (store, prices) in &mut prices {
+            let in_force = |code: &String| documented.get(store).and_then(|all| all.get(code)).copied();
+            prices.retain(|code, price| {
+                items.get(code).is_some_and(|item| in_force(code).unwrap_or(item.price) != *price)
+            });
+        }
+        ports.put_store_prices(&self.task.who, &self.reference().await?, prices).await
+    }
+
     pub(crate) async fn open_stock(&self, list: OpeningList) -> Result<(), FlowError> {
-        let OpeningList { stock, pictures, mut tally } = list;
+        let OpeningList { stock, pictures, prices, mut tally } = list;
+        add_prices(&mut self.found.borrow_mut().prices, prices);
         self.found.borrow_mut().pictures.extend(pictures);
         if !stock.counts.is_empty() || !stock.terms.is_empty() {
-            let reference = MoveState::read(&self.desk.database.reader).await?.undo.unwrap_or_default().reference;
-            let opened = self.desk.ports.open_stock(&self.task.who, &reference, stock).await?;
-            self.keep_record(opened.undo_record, |undo| &mut undo.stock_records).await?;
-            tally.count.ours -= opened.kept.min(tally.count.ours);
-            tally.leave_out("kept-stock", opened.kept, Default::default());
-            tally.value.take_if(|_| opened.kept > 0);
+            let reference = self.reference().await?;
+            let record = self.desk.ports.stock_undo_record(&reference, &stock).await?;
+            self.keep_record(record, |undo| &mut undo.stock_records).await?;
+            let kept = self.desk.ports.open_stock(&self.task.who, &reference, stock).await?;
+            tally.count.ours -= kept.min(tally.count.ours);
+            tally.leave_out("kept-stock", kept, Default::default());
+            tally.value.take_if(|_| kept > 0);
         }
         self.found.borrow_mut().tally = Some(tally);
         Ok(())
@@ -240,48 +274,55 @@ impl<'a> Mover<'a> {
 
     async fn import_customers(&self, file: &MoveFile) -> Result<ImportReport, FlowError> {
         let desk = self.desk;
-        let next = desk.ports.next_customer().await?;
-        let mark = |undo: &mut MoveUndo| _ = undo.first_customers.entry(file.id.clone()).or_insert(next);
-        let marked = self.change(|state| state.undo.iter_mut().for_each(mark)).await?;
-        let first = marked.undo.and_then(|undo| undo.first_customers.get(&file.id).copied());
+        let database = &desk.database;
+        let begun = MoveState::read(&database.reader).await?.undo.and_then(|undo| undo.begun_customers);
+        let is_resumed = begun.as_ref() == Some(&file.id);
+        if begun.is_none() {
+            files::delete(database, CUSTOMERS_SNAPSHOT).await?;
+            let snapshot = SentFile::InMemory(desk.ports.customers_snapshot().await?);
+            files::store(database, CUSTOMERS_SNAPSHOT, &snapshot).await?;
+            let mark = |undo: &mut MoveUndo| undo.begun_customers = Some(file.id.clone());
+            self.change(|state| state.undo.iter_mut().for_each(mark)).await?;
+        }
+        let mut snapshot = Vec::new();
+        if is_resumed {
+            snapshot = files::load_bytes(&database.reader, &desk.folder, CUSTOMERS_SNAPSHOT).await?;
+        }
 
         let request = desk.request(file, WorkStage::Customers).await?;
-        let report = desk.ports.import_customers(&self.task.who, request, first).await?;
+        let earlier = EarlierImports { snapshot, ..desk.earlier_imports().await? };
+        let report = desk.ports.import_customers(&self.task.who, request, earlier).await?;
         let finish = |undo: &mut MoveUndo| {
-            undo.first_customers.remove(&file.id);
+            undo.begun_customers.take_if(|begun| *begun == file.id);
             undo.customer_imports.extend((report.changed > 0).then(|| report.id.clone()));
         };
-        self.change(|state| state.undo.iter_mut().for_each(finish)).await?;
+        let state = self.change(|state| state.undo.iter_mut().for_each(finish)).await?;
+        if state.undo.is_none_or(|undo| undo.begun_customers.is_none()) {
+            files::delete(database, CUSTOMERS_SNAPSHOT).await?;
+        }
         Ok(report)
     }
 
     async fn move_customers(&self, state: &MoveState) -> Result<(), FlowError> {
         let desk = self.desk;
-        let mut reports = Vec::new();
         for file in state.waiting(FileKind::Customers) {
             let report = self.import_customers(file).await?;
             self.note_moved(file, &report, Some(customers::tally(&report)))?;
-            reports.push((file, report));
-        }
-        if state.waiting(FileKind::Sales).next().is_none() {
-            return Ok(());
-        }
-
-        let is_kept = |file: &&MoveFile| {
-            file.kind == Some(FileKind::Customers) && file.moved.as_ref().is_some_and(|it| it.is_kept)
-        };
-        for file in state.files.iter().filter(is_kept) {
-            reports.push((
-                file,
-                desk.ports.import_customers("", desk.request(file, WorkStage::Checking).await?, None).await?,
-            ));
-        }
-        let mut lookup = CustomerClues::of(desk.ports.customers().await?);
-        for (file, report) in reports {
+            self.remark_on_warnings(&report, |kind| kind == "balances-held");
+            let customers = desk.ports.customers().await?;
+            let known = desk.customer_origins(&customers).await?;
             let content = desk.content_of(file, WorkStage::Customers).await?;
-            lookup = blocking(move || lookup.learn_ids(&content, &report).map(|()| lookup)).await?;
+            let mut origins = blocking(move || CustomerClues::of(customers).origins_in(&content, &report)).await?;
+            origins.extend(known);
+            desk.keep_customer_origins(&origins).await?;
         }
-        self.found.borrow_mut().customers = Arc::new(lookup);
+        if state.waiting(FileKind::Sales).next().is_some() {
+            let customers = desk.ports.customers().await?;
+            let origins = desk.customer_origins(&customers).await?;
+            let mut clues = CustomerClues::of(customers);
+            clues.learn(&origins);
+            self.found.borrow_mut().customers = Arc::new(clues);
+        }
         Ok(())
     }
 
@@ -290,10 +331,12 @@ impl<'a> Mover<'a> {
         let Some(mut spool) = spool else { return Ok(()) };
         let mut namer = {
             let found = self.found.borrow();
+            let own_rates =
+                || OwnRates { classes: found.taxes.classes.clone(), usual: found.items.usual_rate(&found.taxes) };
             SaleNamer {
                 items: found.items.clone(),
                 customers: found.customers.clone(),
-                own_rates: has_own_rates.then(|| found.taxes.clone()),
+                own_rates: has_own_rates.then(own_rates),
                 without_item: self.words.tr("move-without-item"),
                 spellings: HashMap::new(),
                 unknown_codes: HashMap::new(),
@@ -322,8 +365,7 @@ impl<'a> Mover<'a> {
         let all = desk.picture_sources().await?.into_iter().chain(new).filter(|it| items.get(&it.item).is_some());
         let sources = Arc::new(Vec::from_iter(BTreeMap::from_iter(all.map(|it| (it.item.clone(), it))).into_values()));
         if has_new {
-            files::delete(&desk.database, PICTURE_SOURCES).await?;
-            files::store(&desk.database, PICTURE_SOURCES, &SentFile::InMemory(to_json(&*sources).into_bytes())).await?;
+            desk.replace_record(PICTURE_SOURCES, &*sources).await?;
         }
 
         for file in state.waiting(FileKind::Pictures) {
@@ -360,9 +402,9 @@ impl<'a> Mover<'a> {
         self.change(reopen).await.map(drop)
     }
 
-    fn remark_on_kept(&self, report: &ImportReport) {
+    fn remark_on_warnings(&self, report: &ImportReport, is_meant: fn(&str) -> bool) {
         let words = report.kind.words(self.task.language());
-        for note in report.notes.iter().filter(|note| note.is_warning) {
+        for note in report.notes.iter().filter(|note| note.is_warning && is_meant(note.kind)) {
             let examples = Vec::from_iter(note.examples.iter().take(10).map(String::as_str)).join(", ");
             self.remarks.borrow_mut().push(format!("{}: {examples}", note.message(&words)));
         }
@@ -388,7 +430,7 @@ impl<'a> Mover<'a> {
             match ports.undo_customers(who, import).await {
                 // An undo that was interrupted has got this far.
                 Err(FlowError::Invalid(invalid)) if invalid.key == "import-no-undo" => {}
-                other => self.remark_on_kept(&other?),
+                other => self.remark_on_warnings(&other?, |_| true),
             }
         }
         let mut records = Vec::new();
@@ -397,15 +439,17 @@ impl<'a> Mover<'a> {
         }
         records.retain(|record| !record.is_empty());
         ports.undo_stock(who, &undo.reference, &records).await?;
-        self.remark_on_kept(&ports.undo_items(who).await?);
+        ports.undo_store_prices(who, &undo.reference).await?;
+        self.remark_on_warnings(&ports.undo_items(who).await?, |_| true);
         for ReplacedTaxes { store, before, after } in undo.taxes.iter().rev() {
             // Taxes that somebody has changed since stay as they are.
-            if TaxSections::read(&database.reader).await?.0.get(store) == Some(after) {
+            if read_tax_sections(&database.reader).await?.get(store) == Some(after) {
                 ports.put_taxes(who, store.clone(), before.clone()).await?;
             }
         }
 
-        for id in undo.stock_records.iter().chain(&undo.picture_records).map(String::as_str).chain([PICTURE_SOURCES]) {
+        let records = undo.stock_records.iter().chain(&undo.picture_records).map(String::as_str);
+        for id in records.chain([PICTURE_SOURCES, CUSTOMERS_SNAPSHOT]) {
             files::delete(database, id).await?;
         }
         let reopen = |state: &mut MoveState| {

@@ -6,20 +6,21 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
 use domain::item::Item;
-use domain::limits::QUANTITY_MAX;
+use domain::limits::{AMOUNT_MAX, QUANTITY_MAX};
 use domain::money::{Money, Price};
 use domain::quantity::Quantity;
 use domain::rounding::line_amount;
-use domain::validation::ValidationError;
+use domain::validation::{ValidationError, check_amount};
 use domain::{require, validation_error};
 use imports::{
     FlowError, ImportKind, ImportQuestion, ImportReport, ImportTable, Importer, LISTED_MAX, Phrase, UploadedFile,
 };
-use program::items::{BuyingTerms, MovedCount, MovedStock, MovedTerms};
+use program::items::{BuyingTerms, MovedCount, MovedStock, MovedTerms, StorePrices};
 use rust_decimal::Decimal;
 use sheets::{DecimalMark, Row, cell};
 
 use self::columns::StockColumns;
+pub(crate) use self::columns::price_shop;
 use crate::catalogue::ItemLookup;
 use crate::mover::Mover;
 use crate::pictures::PictureSource;
@@ -41,7 +42,7 @@ pub(crate) struct ItemRows {
     pub(crate) codes: BTreeMap<u64, String>,
     /// These columns are fields of the items.
     pub(crate) used_columns: Vec<usize>,
-    pub(crate) is_known_export: bool,
+    pub(crate) system: Option<&'static str>,
     pub(crate) has_minor_prices: bool,
 }
 
@@ -54,9 +55,16 @@ pub(crate) struct OpeningContext {
     pub(crate) currency: Option<&'static str>,
 }
 
+impl OpeningContext {
+    fn system(&self) -> Option<&'static str> {
+        self.item_rows.as_ref()?.system
+    }
+}
+
 pub(crate) struct OpeningList {
     pub(crate) stock: MovedStock,
     pub(crate) pictures: Vec<PictureSource>,
+    pub(crate) prices: StorePrices,
     pub(crate) tally: ContentTally,
 }
 
@@ -102,6 +110,8 @@ struct StockReader<'a> {
     places: PlacesOfFile,
     /// The key is the shop's name in the file, and then the item's code.
     levels: BTreeMap<String, BTreeMap<String, PlaceLevel>>,
+    /// Its keys are the same.
+    prices: StorePrices,
     terms: BTreeMap<String, BuyingTerms>,
     pictures: BTreeMap<String, String>,
     /// Variants share the picture that their product has first.
@@ -123,6 +133,7 @@ fn read(
         decimals: sheet.decimals(),
         places: PlacesOfFile::default(),
         levels: BTreeMap::new(),
+        prices: BTreeMap::new(),
         terms: BTreeMap::new(),
         pictures: BTreeMap::new(),
         product_pictures: HashMap::new(),
@@ -158,6 +169,7 @@ impl<'a> StockReader<'a> {
         });
         if let Some(item) = item {
             self.take_terms(row, item, cost);
+            self.take_prices(row, item, report)?;
         }
 
         for column in self.columns.quantities.clone() {
@@ -179,6 +191,12 @@ impl<'a> StockReader<'a> {
                     self.tally.leave_out(reason, 1, value);
                     report.warn(reason, "", format_args!("{line}: {} ({quantity})", self.columns.title(row)));
                     report.flag(line);
+                    // It replaces the quantity of an older file.
+                    if let Some(item) = item.filter(|item| reason == "negative" && !item.service && !item.gift_card) {
+                        self.places.note(&place, line)?;
+                        let level = self.levels.entry(place).or_default().entry(item.code.0.clone()).or_default();
+                        level.quantity.get_or_insert_default();
+                    }
                 }
             }
         }
@@ -261,6 +279,22 @@ impl<'a> StockReader<'a> {
         quantity.map_err(|invalid| report.refuse(row.number(), invalid.within("quantity", ""))).ok()
     }
 
+    fn take_prices(&mut self, row: &Row, item: &Item, report: &mut ImportReport) -> Result<(), ValidationError> {
+        for column in self.columns.prices.iter().filter(|column| row.cell(column.at).contains(char::is_numeric)) {
+            let text = row.cell(column.at);
+            let price =
+                cell::require_currency(text, self.context.currency).and_then(|()| cell::money(text, self.decimals));
+            match price.and_then(|price| check_amount("", price, AMOUNT_MAX).map(|()| price)) {
+                Ok(price) => {
+                    self.places.note(&column.shop, row.number())?;
+                    self.prices.entry(column.shop.clone()).or_default().insert(item.code.0.clone(), price.into());
+                }
+                Err(invalid) => report.refuse(row.number(), invalid.within("shop_price", "")),
+            }
+        }
+        Ok(())
+    }
+
     fn take_terms(&mut self, row: &Row, item: &Item, cost: Option<Price>) {
         let text = |at: Option<usize>| at.and_then(|at| cell::text(row.cell(at)).ok()).filter(|text| !text.is_empty());
         let supplier = text(self.columns.supplier).filter(|name| name.contains(char::is_alphanumeric));
@@ -332,12 +366,21 @@ impl<'a> StockReader<'a> {
             terms,
         }));
 
+        let counted = stock.counts.iter().map(|count| count.store.as_str()).collect();
+        stock.recounted = self.context.stores.ask_about_sales(&counted, report);
+        let prices = StorePrices::from_iter(
+            self.prices.into_iter().filter_map(|(shop, all)| Some((stores.get(&shop)?.clone(), all))),
+        );
+        let is_own =
+            |(code, price): &(&String, &Price)| self.context.items.get(code).is_some_and(|it| it.price != **price);
+        self.tally.changed = prices.values().flatten().filter(is_own).count() as u64;
+
         report.new = self.tally.count.ours;
         report.updated = self.tally.terms;
         self.tally.quantity = Some(stock.counts.iter().map(|count| count.quantity).sum());
         self.tally.value = self.columns.cost.map(|_| FileAndOurs { in_file: self.value_in_file, ours: value });
         let pictures = self.pictures.into_iter().map(|(item, address)| PictureSource { item, address }).collect();
-        Ok(OpeningList { stock, pictures, tally: self.tally.with_troubles_of(report) })
+        Ok(OpeningList { stock, pictures, prices, tally: self.tally.with_troubles_of(report) })
     }
 }
 

@@ -4,11 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use domain::validation::ValidationError;
+use domain::validation_error;
 use futures_util::{StreamExt, stream};
 use imports::{FlowError, SentFile};
 use link::datasets::encoded;
 use messages::v1::catalogue::ITEM_PICTURES;
-use program::http::public::{FileFetcher, is_public};
+use program::http::public::{FetchError, FileFetcher, is_public};
 use serde::{Deserialize, Serialize};
 use web::http_error::HttpError;
 
@@ -91,6 +92,21 @@ pub(crate) fn tally(pictures: &[ArchivedPicture]) -> ContentTally {
     tally
 }
 
+struct FetchedPicture {
+    address: String,
+    items: Vec<String>,
+    file: Result<Vec<u8>, ValidationError>,
+}
+
+fn explained(error: FetchError) -> ValidationError {
+    match error {
+        FetchError::NotPublic => validation_error!("", "move-fetch-private"),
+        FetchError::Status(status) => validation_error!("", "move-fetch-status", status = status),
+        FetchError::NoAnswer => validation_error!("", "move-fetch-no-answer"),
+        FetchError::Other(why) => validation_error!("", "move-fetch-failed", why = format!("{why:#}")),
+    }
+}
+
 #[derive(Default)]
 struct PictureFailures {
     count: usize,
@@ -118,19 +134,21 @@ impl Mover<'_> {
         Ok(lacking)
     }
 
-    /// A file that is no picture is a failure of that picture only.
+    /// Returns whether the items have got it. A file that is no picture is a failure of that picture only.
     async fn put_picture(
         &self,
         name: &str,
         codes: &[String],
         file: Vec<u8>,
         failures: &mut PictureFailures,
-    ) -> Result<(), FlowError> {
+    ) -> Result<bool, FlowError> {
         match self.desk.ports.put_picture(&self.task.who, codes, file).await {
-            Err(FlowError::Invalid(invalid)) => failures.add(name, self.words.explain(&invalid)),
-            other => other?,
+            Err(FlowError::Invalid(invalid)) => {
+                failures.add(name, self.words.explain(&invalid));
+                Ok(false)
+            }
+            other => other.map(|()| true),
         }
-        Ok(())
     }
 
     fn remark_on(&self, failures: &PictureFailures) {
@@ -151,10 +169,13 @@ impl Mover<'_> {
         let mut lacking = self.lacking_pictures(codes).await?;
         let Some(mut archive) = files::open_archive(archive)? else { return Ok(()) };
         let mut failures = PictureFailures::default();
+        for unmatched in pictures.iter().filter(|picture| picture.items.is_empty()) {
+            failures.add(&unmatched.entry.name, self.words.tr("move-picture-no-item"));
+        }
         let total = pictures.len() as u64;
         for (done, ArchivedPicture { entry, mut items }) in (0..).zip(pictures) {
             WorkProgress::advance(&self.desk.progress, done, total);
-            items.retain(|code| lacking.remove(code));
+            items.retain(|code| lacking.contains(code));
             if items.is_empty() {
                 continue;
             }
@@ -166,7 +187,11 @@ impl Mover<'_> {
             let (file, rest) = blocking(unpack).await?;
             archive = rest;
             match file {
-                Ok(file) => self.put_picture(&entry.name, &items, file, &mut failures).await?,
+                Ok(file) => {
+                    if self.put_picture(&entry.name, &items, file, &mut failures).await? {
+                        items.iter().for_each(|code| _ = lacking.remove(code));
+                    }
+                }
                 Err(invalid) => failures.add(&entry.name, self.words.explain(&invalid)),
             }
         }
@@ -187,22 +212,22 @@ impl Mover<'_> {
         let total = by_address.len();
         let fetch = async |(address, items): (&str, Vec<String>)| {
             let fetched = tokio::time::timeout(FETCH_DEADLINE, fetcher.fetch(address, PICTURE_BYTES_MAX)).await;
-            let file = fetched.map_err(|late| late.to_string()).and_then(|file| file.map_err(|why| format!("{why:#}")));
-            (address.to_owned(), items, file)
+            let file = fetched.unwrap_or(Err(FetchError::NoAnswer)).map_err(explained);
+            FetchedPicture { address: address.to_owned(), items, file }
         };
         let mut fetches = stream::iter(by_address.into_iter().take(FETCHED_MAX)).map(fetch).buffered(FETCHES_AT_ONCE);
         let mut failures = PictureFailures::default();
         let mut in_a_row = 0;
         let mut done = 0;
         while in_a_row < FAILURES_IN_A_ROW_MAX
-            && let Some((address, items, file)) = fetches.next().await
+            && let Some(FetchedPicture { address, items, file }) = fetches.next().await
         {
             done += 1;
             WorkProgress::advance(&self.desk.progress, done as u64, total as u64);
             in_a_row = if file.is_ok() { 0 } else { in_a_row + 1 };
             match file {
-                Ok(file) => self.put_picture(&address, &items, file, &mut failures).await?,
-                Err(why) => failures.add(&address, why),
+                Ok(file) => _ = self.put_picture(&address, &items, file, &mut failures).await?,
+                Err(invalid) => failures.add(&address, self.words.explain(&invalid)),
             }
         }
         failures.count += total - done;

@@ -1,6 +1,6 @@
 //! Asks which of our stores each shop of the earlier till is.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use db::Executor;
 use domain::text::is_same_name;
@@ -10,7 +10,7 @@ use imports::{ImportQuestion, ImportReport, Phrase};
 use messages::v1::business::Directory;
 use sea_orm::DbErr;
 
-use crate::state::MoveState;
+use crate::state::{MoveState, MoveUndo};
 
 const QUESTION: &str = "store:";
 const LEAVE_OUT: &str = "-";
@@ -22,6 +22,8 @@ const OFFERED_MAX: usize = 100;
 struct OwnStore {
     code: String,
     name: String,
+    /// Our tills have made receipts in it.
+    has_sold: bool,
 }
 
 /// It has our stores, and what was answered about any file of the move.
@@ -55,18 +57,33 @@ impl StoreChoices {
         let mut codes = Vec::from_iter(directory.store_codes().chain(trading.iter().map(|store| store.as_str())));
         codes.sort_unstable();
         codes.dedup();
-        let store = |code: &str| OwnStore { code: code.to_owned(), name: directory.store_name(code).to_owned() };
+        let mut stores = Vec::new();
+        for code in codes {
+            let is_trading = trading.iter().any(|store| store.as_str() == code);
+            let has_sold = is_trading && MoveUndo::count_receipts(db, Default::default(), Some(code)).await? > 0;
+            stores.push(OwnStore { code: code.to_owned(), name: directory.store_name(code).to_owned(), has_sold });
+        }
         let given = state.files.iter().flat_map(|file| file.options.answer.iter().chain(&file.stock_options.answer));
         let about_named = given.filter_map(|pair| pair.split_once('=')).filter(|(key, _)| key.len() > QUESTION.len());
         let answers = about_named.filter(|(key, _)| key.starts_with(QUESTION));
-        Ok(StoreChoices {
-            stores: codes.into_iter().map(store).collect(),
-            answers: answers.map(|(key, store)| (key.to_owned(), store.to_owned())).collect(),
-        })
+        Ok(StoreChoices { stores, answers: answers.map(|(key, store)| (key.to_owned(), store.to_owned())).collect() })
     }
 
     pub(crate) fn has_several(&self) -> bool {
         self.stores.len() > 1
+    }
+
+    /// Asks about those of these stores that have sold. Returns the ones whose stock is to be replaced all the same.
+    pub(crate) fn ask_about_sales(&self, counted: &BTreeSet<&str>, report: &mut ImportReport) -> BTreeSet<String> {
+        let mut recounted = BTreeSet::new();
+        for store in self.stores.iter().filter(|store| store.has_sold && counted.contains(store.code.as_str())) {
+            let text = report.kind.phrase(|words| words.text("import-ask-recount", &[("name", store.name.clone())]));
+            let question = ImportQuestion::new(format!("recount:{}", store.code), text)
+                .choice("yes", report.kind.text("import-recount-yes"))
+                .choice("no", report.kind.text("import-recount-no"));
+            recounted.extend(report.ask(question).filter(|answer| answer == "yes").map(|_| store.code.clone()));
+        }
+        recounted
     }
 
     /// Returns the code of our store for each shop that has one. The others are left out, or still in question.

@@ -4,6 +4,7 @@
 
 mod causes;
 pub mod fixes;
+mod price_causes;
 mod ringing;
 mod tax_causes;
 
@@ -16,12 +17,15 @@ use domain::promotion::Promotion;
 use domain::quantity::{Quantity, Unit};
 use domain::tax::LineTax;
 use messages::v1::settings::TaxRules;
+use program::items::StorePrices;
+use program::taxes::{TaxSections, rules_at_store};
 use trade::past::{PastLineKind, PastReceipt};
 
 pub use self::causes::CauseKind;
 use self::causes::Diagnosis;
 use self::fixes::ProofFix;
-use self::ringing::RungReceipt;
+use self::price_causes::PriceFindings;
+use self::ringing::{ChargedLine, RungReceipt};
 use crate::catalogue::ItemLookup;
 
 const DAYS_MAX: Days = Days::new(90);
@@ -75,15 +79,39 @@ impl ProofSample {
     }
 }
 
-/// They are the rules of all stores that have the same taxes.
-pub struct ProofRules<'a> {
+pub struct ChainRules<'a> {
     pub items: &'a ItemLookup,
-    pub taxes: &'a TaxRules,
-    /// This store has the taxes as its own. Without it they are the chain's.
-    pub store: Option<StoreId>,
+    pub taxes: &'a TaxSections,
+    pub prices: &'a StorePrices,
     /// It has the promotions that run today in each store, without their first and last day.
     pub promotions: &'a BTreeMap<String, Vec<Promotion>>,
     pub weight_unit: Unit,
+}
+
+/// They are the rules of all stores that have the same taxes.
+struct ProofRules<'a> {
+    items: &'a ItemLookup,
+    taxes: &'a TaxRules,
+    section: TaxSection,
+    prices: &'a StorePrices,
+    promotions: &'a BTreeMap<String, Vec<Promotion>>,
+    weight_unit: Unit,
+}
+
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+enum TaxSection {
+    Chain,
+    /// The store has taxes of its own.
+    Own(StoreId),
+    /// The store has the chain's taxes, but has charged another rate than other stores.
+    Odd(StoreId),
+}
+
+impl<'a> ChainRules<'a> {
+    fn with(&self, taxes: &'a TaxRules, section: TaxSection) -> ProofRules<'a> {
+        let ChainRules { items, prices, promotions, weight_unit, .. } = *self;
+        ProofRules { items, taxes, section, prices, promotions, weight_unit }
+    }
 }
 
 #[derive(Debug, Default)]
@@ -95,6 +123,8 @@ pub struct Proof {
     pub our_total: Money,
     /// So many receipts have a discount or a price that was taken as the cashier had entered it.
     pub as_entered: usize,
+    /// So many items for sale are on none of the receipts.
+    pub unsold_items: usize,
     pub differing: Vec<ComparedReceipt>,
     /// Those with a fix come first, and then those with more receipts.
     pub causes: Vec<Cause>,
@@ -143,8 +173,38 @@ impl ComparedReceipt {
 
 impl Proof {
     /// `receipts` have the oldest first.
-    pub fn add(&mut self, receipts: &[&PastReceipt], rules: &ProofRules<'_>) {
-        let diagnosis = Diagnosis::of(receipts, rules);
+    pub fn of(receipts: &[&PastReceipt], chain: &ChainRules<'_>) -> Proof {
+        let of_chain = chain.taxes.get(&None).cloned().unwrap_or_default();
+        let rules = chain.with(&of_chain, TaxSection::Chain);
+        let lines = Vec::from_iter(receipts.iter().flat_map(|receipt| ChargedLine::all(receipt, &rules)));
+        let prices = PriceFindings::of(&lines, of_chain.price_vat);
+        let has_own_taxes = |store: &str| store.parse().is_ok_and(|id| chain.taxes.contains_key(&Some(id)));
+        let with_chain_taxes = Vec::from_iter(lines.iter().copied().filter(|line| !has_own_taxes(&line.receipt.store)));
+        let odd_stores = tax_causes::odd_stores(&with_chain_taxes, &rules);
+
+        let mut by_section = BTreeMap::<TaxSection, Vec<&PastReceipt>>::new();
+        for receipt in receipts {
+            let section = match receipt.store.parse() {
+                Ok(store) if has_own_taxes(&receipt.store) => TaxSection::Own(store),
+                Ok(store) if odd_stores.contains(receipt.store.as_str()) => TaxSection::Odd(store),
+                _ => TaxSection::Chain,
+            };
+            by_section.entry(section).or_default().push(receipt);
+        }
+        let sold = BTreeSet::from_iter(lines.iter().filter_map(|line| Some(&line.item?.code)));
+        let unsold = chain.items.all().iter().filter(|item| !item.not_for_sale && !sold.contains(&item.code));
+        let mut proof = Proof { unsold_items: unsold.count(), ..Proof::default() };
+        for (section, receipts) in by_section {
+            let own = if let TaxSection::Own(store) = &section { chain.taxes.get(&Some(store.clone())) } else { None };
+            let taxes = rules_at_store(of_chain.clone(), own.cloned());
+            proof.add(&receipts, &prices, &chain.with(&taxes, section));
+        }
+        proof.causes.sort_by_key(|cause| (cause.fix.is_none(), std::cmp::Reverse(cause.receipts.len())));
+        proof
+    }
+
+    fn add(&mut self, receipts: &[&PastReceipt], prices: &PriceFindings, rules: &ProofRules<'_>) {
+        let diagnosis = Diagnosis::of(receipts, prices, rules);
         let ring =
             |rounding| receipts.iter().map(|receipt| RungReceipt::of(receipt, &diagnosis, rules, rounding)).collect();
         let rung: Vec<RungReceipt<'_>> = ring(rules.taxes.vat_rounding);
@@ -177,8 +237,12 @@ impl Proof {
             }
             self.differing.push(receipt.compared());
         }
-        self.causes.append(&mut causes);
-        self.causes.sort_by_key(|cause| (cause.fix.is_none(), std::cmp::Reverse(cause.receipts.len())));
+        for cause in causes {
+            match self.causes.iter_mut().find(|known| known.is_like(&cause)) {
+                Some(known) => known.absorb(cause),
+                None => self.causes.push(cause),
+            }
+        }
     }
 }
 
@@ -186,6 +250,22 @@ impl Cause {
     fn new(kind: CauseKind, fix: Option<ProofFix>) -> Cause {
         let zero = Money::ZERO;
         Cause { kind, receipts: Vec::new(), difference: zero, tax_difference: zero, item_names: BTreeSet::new(), fix }
+    }
+
+    fn is_like(&self, other: &Cause) -> bool {
+        let are_of_items = matches!([&self.fix, &other.fix], [Some(ProofFix::Items(_)), Some(ProofFix::Items(_))]);
+        self.kind == other.kind && (self.fix == other.fix || are_of_items)
+    }
+
+    fn absorb(&mut self, other: Cause) {
+        self.receipts.extend(other.receipts);
+        self.difference += other.difference;
+        self.tax_difference += other.tax_difference;
+        self.item_names.extend(other.item_names);
+        if let (Some(ProofFix::Items(own)), Some(ProofFix::Items(more))) = (&mut self.fix, other.fix) {
+            let known = BTreeSet::from_iter(own.iter().map(|fix| fix.code.clone()));
+            own.extend(more.into_iter().filter(|fix| !known.contains(&fix.code)));
+        }
     }
 
     /// A form names the cause by it.

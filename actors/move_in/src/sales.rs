@@ -22,7 +22,7 @@ use trade::past::PastReceipt;
 
 use self::amounts::SettledReceipt;
 use self::columns::SalesColumns;
-use self::rows::{RawReceipt, ReceiptGrouper, RowMeaning};
+use self::rows::{RawReceipt, ReceiptGrouper, RowMeaning, SaleAmount};
 use self::scan::FileHabits;
 use self::spool::SalesSpool;
 use crate::files::unreadable;
@@ -134,8 +134,14 @@ fn read(
 
     report.new = sales.tally.count.ours;
     let note = SALES.phrase(|words| words.text("import-sales-total", &[("count", words.l10n.count(report.new))]));
-    report.total =
-        Some(TotalCheck { in_file: Some(sums.in_file), ours: sums.ours, agrees: sums.in_file == sums.ours, note });
+    grouper.note_column_sums(report);
+    let has_totals = columns.of(SaleAmount::Total).is_some();
+    report.total = Some(TotalCheck {
+        in_file: has_totals.then_some(sums.in_file),
+        ours: sums.ours,
+        agrees: sums.in_file == sums.ours,
+        note,
+    });
     sales.tally.value = Some(sums);
     sales.tally = sales.tally.with_troubles_of(report);
     Ok(sales)

@@ -1,7 +1,5 @@
 //! The state of the move. It is one row, so that any process can go on with it, also after a restart.
 
-use std::collections::BTreeMap;
-
 use chrono::NaiveDate;
 use db::database::Database;
 use db::json::{from_json, to_json};
@@ -106,8 +104,8 @@ pub(crate) struct MoveUndo {
     /// The history was not empty then. It is from an earlier move, and stays.
     pub(crate) had_history: bool,
     pub(crate) customer_imports: Vec<String>,
-    /// For each file of customers that is begun and not finished, it has the number of its first new customer.
-    pub(crate) first_customers: BTreeMap<String, u64>,
+    /// This file of customers is begun and not finished, and the snapshot from before it is stored.
+    pub(crate) begun_customers: Option<String>,
     pub(crate) taxes: Vec<ReplacedTaxes>,
     /// These are stored like files, in the order in which they were made.
     pub(crate) stock_records: Vec<String>,
@@ -122,13 +120,13 @@ pub(crate) struct ReplacedTaxes {
 }
 
 impl MoveUndo {
-    pub(crate) async fn count_receipts(db: &dyn Executor, since: NaiveDate) -> Result<i64, DbErr> {
-        let far_ahead = since + chrono::Months::new(1_200);
-        trade::sales::count_receipts(db, since..=far_ahead, None).await
+    pub(crate) async fn count_receipts(db: &dyn Executor, since: NaiveDate, store: Option<&str>) -> Result<i64, DbErr> {
+        let far_ahead = since + chrono::Months::new(2_400);
+        trade::sales::count_receipts(db, since..=far_ahead, store).await
     }
 
     pub(crate) async fn has_sold(&self, db: &dyn Executor) -> Result<bool, DbErr> {
-        Ok(MoveUndo::count_receipts(db, self.counted_since).await? > self.receipts_before)
+        Ok(MoveUndo::count_receipts(db, self.counted_since, None).await? > self.receipts_before)
     }
 }
 

@@ -1,6 +1,6 @@
 //! Reads all waiting files and makes the proof, without changing anything.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use db::Executor;
@@ -11,20 +11,22 @@ use imports::{FileOptions, FilePhase, FlowError, ImportFlow, ImportReport, Impor
 use link::datasets;
 use messages::v1::business::BUSINESS;
 use messages::v1::catalogue::ITEMS;
-use messages::v1::promotions::PROMOTIONS;
-use messages::v1::settings::{SettingsSection, TILL_SETTINGS, TaxRules};
-use program::taxes::rules_at_store;
+use messages::v1::promotions::{PRICES, PROMOTIONS};
+use messages::v1::settings::{TILL_SETTINGS, TaxRules};
+use program::items::StorePrices;
+use program::taxes::{TaxSections, read_tax_sections};
 use sea_orm::DbErr;
 use tokio::time::Instant;
 use trade::past::PastReceipt;
 
 use crate::catalogue::ItemLookup;
 use crate::files::blocking;
-use crate::opening_stock::{ItemRows, OpeningContext, STOCK, StockImporter};
+use crate::opening_stock::{ItemRows, OpeningContext, STOCK, StockImporter, price_shop};
 use crate::pictures::{self, PictureSource};
 use crate::places::StoreChoices;
 use crate::ports::{FileRequest, ItemsOfFile};
-use crate::proof::{Proof, ProofRules, ProofSample};
+use crate::proof::fixes::add_prices;
+use crate::proof::{ChainRules, Proof, ProofSample};
 use crate::recognition::FileKind;
 use crate::sales::{SalesContext, SalesImporter};
 use crate::state::{MoveFile, MoveState};
@@ -39,13 +41,13 @@ const HISTORY_PAGES_MAX: usize = 100;
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct SurveyStamp {
     revision: i64,
-    versions: [u64; 4],
+    versions: [u64; 5],
 }
 
 impl SurveyStamp {
     pub(crate) async fn read(db: &dyn Executor, state: &MoveState) -> Result<SurveyStamp, DbErr> {
-        let mut versions = [0; 4];
-        for (version, dataset) in versions.iter_mut().zip([ITEMS, TILL_SETTINGS, PROMOTIONS, BUSINESS]) {
+        let mut versions = [0; 5];
+        for (version, dataset) in versions.iter_mut().zip([ITEMS, TILL_SETTINGS, PROMOTIONS, PRICES, BUSINESS]) {
             *version = datasets::version(db, dataset).await?;
         }
         Ok(SurveyStamp { revision: state.revision, versions })
@@ -90,44 +92,23 @@ struct SurveyedSales {
     sample: ProofSample,
 }
 
-/// The taxes of the chain and those that stores have of their own, as they are stored.
-pub(crate) struct TaxSections(pub(crate) BTreeMap<Option<StoreId>, TaxRules>);
-
-impl TaxSections {
-    pub(crate) async fn read(db: &dyn Executor) -> Result<TaxSections, DbErr> {
-        let mut sections = BTreeMap::new();
-        let mut after = None;
-        loop {
-            let page = datasets::encoded::page(db, TILL_SETTINGS, TaxRules::NAME, after.as_deref(), 1_000).await?;
-            let Some(last) = page.last() else { return Ok(TaxSections(sections)) };
-            after = Some(last.key.clone());
-            for row in page {
-                let store = row.key.strip_prefix(TaxRules::NAME).and_then(|rest| rest.strip_prefix('/')?.parse().ok());
-                if store.is_some() || row.key == TaxRules::NAME {
-                    let rules =
-                        messages::codec::from_body(&row.body).map_err(|error| DbErr::Custom(error.to_string()))?;
-                    sections.insert(store, rules);
-                }
-            }
-        }
+/// The import of items warns that it ignores these columns, but the move reads them with the stock.
+pub(crate) fn drop_warnings_of_shop_prices(report: &mut ImportReport) {
+    let system = report.system;
+    for note in report.notes.iter_mut().filter(|note| note.kind == "unread-price") {
+        note.count -= note.examples.extract_if(.., |heading| price_shop(system, heading).is_some()).count() as u64;
     }
-
-    pub(crate) fn of_chain(&self) -> TaxRules {
-        self.0.get(&None).cloned().unwrap_or_default()
-    }
-
-    pub(crate) fn apply_fixes(&mut self, state: &MoveState) {
-        self.0.entry(None).or_default();
-        for (store, rules) in &mut self.0 {
-            state.fixes.iter().for_each(|fix| fix.apply_to_taxes(store.as_ref(), rules));
-        }
-    }
+    report.notes.retain(|note| note.count > 0);
 }
 
 pub(crate) fn item_tally(report: &ImportReport) -> ContentTally {
     let mut tally = ContentTally::of_rows(MovedContent::Items, report);
     tally.leave_out("skipped", count_of(report, &["skipped", "only-code"]), Default::default());
-    let is_of_stock = |name: &str| STOCK.headings().meaning(name).is_some_and(|meaning| meaning.field.is_some());
+    tally.changed = report.updated;
+    let is_of_stock = |name: &str| {
+        STOCK.headings().meaning(name).is_some_and(|meaning| meaning.field.is_some())
+            || price_shop(report.system, name).is_some()
+    };
     let unread = report.ignored_columns().into_iter().filter(|name| !is_of_stock(name));
     tally.leave_out("columns", unread.count() as u64, Default::default());
     tally
@@ -141,7 +122,7 @@ impl ItemRows {
         ItemRows {
             codes: items.by_line.iter().map(|(line, item)| (*line, item.code.0.clone())).collect(),
             used_columns: (0..columns.len()).filter(is_used).collect(),
-            is_known_export: items.report.system.is_some(),
+            system: items.report.system,
             has_minor_prices: items.has_minor_prices,
         }
     }
@@ -203,9 +184,13 @@ impl MoveDesk {
         let mut items = ItemLookup::read(db).await?;
         let mut parts = Vec::new();
         let mut with_stock = Vec::new();
+        let mut origins = Arc::new(self.item_origins(&items).await?);
         for file in state.waiting(FileKind::Items) {
-            let mut read = self.ports.import_items("", self.request(file, WorkStage::Checking).await?).await?;
+            let mut read =
+                self.ports.import_items("", self.request(file, WorkStage::Checking).await?, origins.clone()).await?;
+            Arc::make_mut(&mut origins).extend(read.origins.drain());
             propose_keys(&mut read.report);
+            drop_warnings_of_shop_prices(&mut read.report);
             if read.report.phase == FilePhase::Previewed {
                 with_stock.push((file, Some(ItemRows::of(&read))));
             }
@@ -217,23 +202,30 @@ impl MoveDesk {
             fix.apply_to_items(&mut items);
         }
 
+        items.learn_skus(&origins);
         let items = Arc::new(items);
+        let mut prices = StorePrices::new();
         let mut sources = self.picture_sources().await?;
         for (file, rows) in with_stock.into_iter().chain(state.waiting(FileKind::Stock).map(|file| (file, None))) {
-            parts.push(self.survey_stock(file, self.stock_context(&items, &stores, rows), &mut sources).await?);
+            parts.push(
+                self.survey_stock(file, self.stock_context(&items, &stores, rows), &mut sources, &mut prices).await?,
+            );
         }
+        state.fixes.iter().for_each(|fix| fix.apply_to_prices(&mut prices));
         for file in state.waiting(FileKind::Customers) {
+            let earlier = self.earlier_imports().await?;
             let mut report =
-                self.ports.import_customers("", self.request(file, WorkStage::Checking).await?, None).await?;
+                self.ports.import_customers("", self.request(file, WorkStage::Checking).await?, earlier).await?;
             ask_more(&mut report, customers::propose_columns);
             let tally = customers::tally(&report);
             parts.push(FilePart::of(file, report, tally));
         }
-        let mut taxes = TaxSections::read(db).await?;
-        taxes.apply_fixes(state);
+        let mut taxes = read_tax_sections(db).await?;
+        state.fixes.iter().for_each(|fix| fix.apply_to_taxes(&mut taxes));
+        let of_chain = taxes.get(&None).cloned().unwrap_or_default();
         let mut sales = Vec::new();
         for file in state.waiting(FileKind::Sales) {
-            sales.push(self.survey_sales(file, self.sales_context(&stores, &taxes.of_chain()), earlier).await?);
+            sales.push(self.survey_sales(file, self.sales_context(&stores, &of_chain), earlier).await?);
         }
         parts.extend(sales.iter().map(|sales| sales.part.clone()));
         let sources = Arc::new(sources);
@@ -245,9 +237,8 @@ impl MoveDesk {
             parts.push(FilePart { file: file.id.clone(), is_stock_of_items: false, report: None, tally });
         }
 
-        let proof = self.prove(items, taxes, &sales).await?;
-        let linked =
-            std::collections::BTreeSet::from_iter(sources.iter().filter(|it| it.is_linked()).map(|it| &it.item));
+        let proof = self.prove(items, taxes, prices, &sales).await?;
+        let linked = BTreeSet::from_iter(sources.iter().filter(|it| it.is_linked()).map(|it| &it.item));
         Ok(FileSurvey { stamp, made: Instant::now(), parts, proof, linked_pictures: linked.len() as u64, sales })
     }
 
@@ -256,6 +247,7 @@ impl MoveDesk {
         file: &MoveFile,
         context: OpeningContext,
         sources: &mut Vec<PictureSource>,
+        prices: &mut StorePrices,
     ) -> Result<FilePart, FlowError> {
         let is_stock_of_items = context.item_rows.is_some();
         let flow = self.flow(StockImporter { context, mover: None }, "");
@@ -264,6 +256,7 @@ impl MoveDesk {
         let mut tally = ContentTally::new(MovedContent::Stock, FileAndOurs::default());
         if let Some(list) = list {
             sources.extend(list.pictures);
+            add_prices(prices, list.prices);
             tally = list.tally;
         }
         Ok(FilePart { is_stock_of_items, ..FilePart::of(file, report, tally) })
@@ -306,6 +299,7 @@ impl MoveDesk {
         &self,
         items: Arc<ItemLookup>,
         taxes: TaxSections,
+        prices_of_files: StorePrices,
         sales: &[Arc<SurveyedSales>],
     ) -> Result<Proof, FlowError> {
         self.begin_stage(WorkStage::Proving, "");
@@ -314,30 +308,33 @@ impl MoveDesk {
         let now = self.clock.now().naive_local();
         let weight_unit = self.clock.directory().country().map_or(Unit::Kilogram, |country| country.weight_unit);
         let sales = sales.to_vec();
-        blocking(move || {
+        let known = items.clone();
+        let gather = move || {
             sales.iter().flat_map(|sales| sales.sample.receipts()).for_each(|receipt| sample.add(receipt.clone()));
-            let mut by_section = BTreeMap::<Option<StoreId>, Vec<&PastReceipt>>::new();
-            let mut promotions = BTreeMap::new();
+            let mut sold = BTreeMap::<String, BTreeSet<String>>::new();
             for receipt in sample.receipts() {
-                let store = receipt.store.parse::<StoreId>().ok();
-                if let Some(id) = store.as_ref().filter(|_| !promotions.contains_key(&receipt.store)) {
-                    // An old receipt has no number here, so it cannot be the lucky one.
-                    let running = published.of_store(id).filter(|it| it.runs_at(now) && !it.asks("receipt"));
-                    let timeless = running.map(|promotion| Promotion { from: None, until: None, ..promotion.clone() });
-                    promotions.insert(receipt.store.clone(), Vec::from_iter(timeless));
-                }
-                by_section
-                    .entry(Some(store).filter(|it| taxes.0.contains_key(it)).flatten())
-                    .or_default()
-                    .push(receipt);
+                let items = receipt.lines.iter().filter_map(|line| known.sold_as(&line.code, &line.name));
+                sold.entry(receipt.store.clone()).or_default().extend(items.map(|item| item.code.0.clone()));
             }
-            let mut proof = Proof::default();
-            for (store, receipts) in by_section.into_iter().filter(|_| !items.all().is_empty()) {
-                let own = store.as_ref().and_then(|_| taxes.0.get(&store)).cloned();
-                let taxes = &rules_at_store(taxes.of_chain(), own);
-                proof.add(&receipts, &ProofRules { items: &items, taxes, store, promotions: &promotions, weight_unit });
+            Ok((sample, sold))
+        };
+        let (sample, sold) = blocking(gather).await?;
+        let mut prices = self.ports.store_prices(&sold).await?;
+        add_prices(&mut prices, prices_of_files);
+
+        blocking(move || {
+            let mut promotions = BTreeMap::new();
+            for id in sold.keys().filter_map(|store| store.parse::<StoreId>().ok()) {
+                // An old receipt has no number here, so it cannot be the lucky one.
+                let running = published.of_store(&id).filter(|it| it.runs_at(now) && !it.asks("receipt"));
+                let timeless = running.map(|promotion| Promotion { from: None, until: None, ..promotion.clone() });
+                promotions.insert(id.to_string(), Vec::from_iter(timeless));
             }
-            Ok(proof)
+            let receipts = Vec::from_iter(sample.receipts().filter(|_| !items.all().is_empty()));
+            Ok(Proof::of(
+                &receipts,
+                &ChainRules { items: &items, taxes: &taxes, prices: &prices, promotions: &promotions, weight_unit },
+            ))
         })
         .await
     }
@@ -361,9 +358,7 @@ fn propose_keys(report: &mut ImportReport) {
             report.unknown_columns(|text| text.contains(char::is_numeric) && !text.contains([' ', '.', ',', '/', ':']));
         codes.retain(|at| {
             let values = report.first_values(*at);
-            values.len() > 2
-                && std::collections::BTreeSet::from_iter(&values).len() == values.len()
-                && !barcodes.contains(at)
+            values.len() > 2 && BTreeSet::from_iter(&values).len() == values.len() && !barcodes.contains(at)
         });
         for (field, columns) in [("barcodes", barcodes), ("code", codes)] {
             if report.system.is_none() && !columns.is_empty() {

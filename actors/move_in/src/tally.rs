@@ -29,6 +29,9 @@ pub(crate) struct ContentTally {
     /// It has costs, suppliers or reorder points, even if it has no quantities.
     pub(crate) terms: u64,
     pub(crate) joined: u64,
+    /// So many items that we have are changed, or so many prices are those of single stores.
+    #[serde(default)]
+    pub(crate) changed: u64,
     pub(crate) left_out: Vec<OmittedRows>,
     /// So many kinds of warnings are on the page of its columns.
     pub(crate) warnings: usize,
@@ -62,6 +65,7 @@ impl ContentTally {
             quantity: None,
             terms: 0,
             joined: 0,
+            changed: 0,
             left_out: Vec::new(),
             warnings: 0,
         }

@@ -3,13 +3,15 @@
 use std::cell::RefCell;
 
 use domain::ids::OperatorNumber;
-use imports::{FlowError, ImportKind, ImportReport, Importer, UploadedFile};
+use imports::{FlowError, ImportKind, ImportQuestion, ImportReport, Importer, UploadedFile};
 use messages::codec::{decode, to_body};
+use program::items::EarlierImports;
 use web::http_error::HttpError;
 
 use crate::desk::changes::ChangeError;
 use crate::desk::import::{
-    CUSTOMERS, CustomerEntry, CustomerFile, CustomerFileContext, CustomerTally, FileSender, ImportedCustomer, UndoTally,
+    BALANCES_QUESTION, CUSTOMERS, CustomerEntry, CustomerFile, CustomerFileContext, CustomerTally, FROM_FILE,
+    FileSender, ImportedCustomer, OURS, RestatedWallets, UndoTally,
 };
 use crate::desk::notation::Notation;
 use crate::machine::InputTime;
@@ -28,13 +30,32 @@ pub(crate) trait ImportedInto {
         work: impl FnOnce(&mut Root, InputTime) -> Result<T, ChangeError> + Send + 'static,
     ) -> Result<T, HttpError>;
 
-    /// Returns the book's next owner number at the time when this import was first tried, if that is known.
-    fn first_resumed(&self) -> Option<u64> {
+    /// It is there if the file is one of a move.
+    fn moving(&self) -> Option<&EarlierImports> {
         None
     }
 
     /// Tells the trail of a finished step, which a restore cannot do again.
     fn note_step(&self, action: &str, details: &str);
+}
+
+fn assumed_balances(earlier: &EarlierImports) -> Option<&'static str> {
+    (!earlier.has_sold).then_some(FROM_FILE)
+}
+
+fn restated_wallets(earlier: &EarlierImports, report: &ImportReport) -> RestatedWallets {
+    match report.options.answer_to(BALANCES_QUESTION).or(assumed_balances(earlier)) {
+        Some(FROM_FILE) => RestatedWallets::All,
+        _ => RestatedWallets::Unused,
+    }
+}
+
+fn ask_about_balances(earlier: &EarlierImports, count: usize, report: &mut ImportReport) {
+    let text = CUSTOMERS.phrase(|words| words.text("import-ask-balances", &[("count", words.l10n.count(count))]));
+    let question = ImportQuestion::new(BALANCES_QUESTION, text)
+        .choice(FROM_FILE, CUSTOMERS.text("import-balances-file"))
+        .choice(OURS, CUSTOMERS.text("import-balances-ours"));
+    report.ask(question.assuming(assumed_balances(earlier)));
 }
 
 pub(crate) struct CustomerImporter<B> {
@@ -56,8 +77,11 @@ impl<B: ImportedInto> Importer for CustomerImporter<B> {
 
     async fn check(&self, file: UploadedFile, report: &mut ImportReport) -> Result<CustomerFile, FlowError> {
         let programmes = self.book.look(Root::programmes).await?;
-        let context = CustomerFileContext { programmes, notation: self.notation, sender: self.sender };
-        let file = file.read(report, move |table, report| CustomerFile::read(table, context, report)).await?;
+        let moving = self.book.moving();
+        let known_ids = moving.map(|moving| moving.known_ids.clone()).unwrap_or_default();
+        let context = CustomerFileContext { programmes, notation: self.notation, sender: self.sender, known_ids };
+        let mut file = file.read(report, move |table, report| CustomerFile::read(table, context, report)).await?;
+        file.tally.restated = moving.map(|moving| restated_wallets(moving, report)).unwrap_or_default();
 
         let today = self.today;
         let mut tally = file.tally.clone();
@@ -69,6 +93,9 @@ impl<B: ImportedInto> Importer for CustomerImporter<B> {
             tally = compared.await?;
         }
         tally.fill(report);
+        if let Some(moving) = moving.filter(|_| tally.other_balances > 0) {
+            ask_about_balances(moving, tally.other_balances, report);
+        }
         file.totals.compare(&tally.sums, report);
         self.last_tally.replace(tally);
         Ok(file)
@@ -77,7 +104,7 @@ impl<B: ImportedInto> Importer for CustomerImporter<B> {
     /// If this is interrupted, importing the same file again completes it.
     async fn apply(&self, file: CustomerFile, report: &mut ImportReport) -> Result<Vec<u8>, FlowError> {
         let CustomerFile { entries, mut tally, .. } = file;
-        tally.first_resumed = self.book.first_resumed();
+        tally.resumed = self.book.moving().and_then(|moving| decode(&moving.snapshot).ok());
         let mut imported = Vec::new();
         for part in entries.chunks(B::ROWS_PER_CHANGE).map(<[CustomerEntry]>::to_vec) {
             let by = self.by.clone();
@@ -89,6 +116,7 @@ impl<B: ImportedInto> Importer for CustomerImporter<B> {
         }
 
         tally.count_in(report);
+        tally.held_balances.iter().for_each(|owner| report.warn("balances-held", "", owner));
         report.changed = imported.len() as u64;
         self.book.note_step("imported", &format!("new: {}; changed: {}", tally.new, tally.changed));
         tracing::info!(by = %self.by.0, new = tally.new, changed = tally.changed, "customers were imported");
@@ -102,7 +130,8 @@ impl<B: ImportedInto> Importer for CustomerImporter<B> {
         imported.reverse();
         let mut tally = UndoTally::default();
         for part in imported.chunks(B::ROWS_PER_CHANGE).map(<[ImportedCustomer]>::to_vec) {
-            tally = self.book.change(move |root, now| tally.undo(root, &part, now).map(|()| tally)).await?;
+            let by = self.by.clone();
+            tally = self.book.change(move |root, now| tally.undo(root, &part, &by, now).map(|()| tally)).await?;
         }
 
         tally.fill(report);

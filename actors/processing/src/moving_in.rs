@@ -7,6 +7,8 @@ use db::trail::TrailAction;
 use domain::customer::CustomerRecord;
 use domain::ids::OperatorNumber;
 use imports::{FileOptions, FlowError, ImportFlow, ImportReport, ImportStep, SentFile};
+use messages::codec::to_body;
+use program::items::EarlierImports;
 use program::recovery::TrailWriter;
 use runtime::clock::Clock;
 use web::http_error::HttpError;
@@ -14,7 +16,7 @@ use web::http_error::HttpError;
 use crate::customer_import::{CustomerImporter, ImportedInto};
 use crate::desk::changes::ChangeError;
 use crate::desk::english;
-use crate::desk::import::{FileSender, PROGRAMME_QUESTION};
+use crate::desk::import::{BookBeforeImport, FileSender};
 use crate::desk::notation::Notation;
 use crate::ledger_writer::LedgerHandle;
 use crate::machine::customer::Customer;
@@ -22,9 +24,6 @@ use crate::machine::root::Root;
 use crate::machine::{InputTime, day_of};
 use crate::pages::refused::LocalizedReason;
 use crate::recovery::AREA;
-
-/// The first programme of points that a business sets up has this asset.
-const FIRST_PROGRAMME: &str = "1";
 
 #[derive(Clone)]
 pub struct MovingCustomers {
@@ -37,7 +36,7 @@ pub struct MovingCustomers {
 struct BookOfMove<'a> {
     customers: &'a MovingCustomers,
     who: &'a str,
-    first_owner: Option<u64>,
+    earlier: EarlierImports,
 }
 
 impl ImportedInto for BookOfMove<'_> {
@@ -55,8 +54,8 @@ impl ImportedInto for BookOfMove<'_> {
         self.customers.ask(work).await?.map_err(|reason| HttpError::against_rules(reason.message(&english())))
     }
 
-    fn first_resumed(&self) -> Option<u64> {
-        self.first_owner
+    fn moving(&self) -> Option<&EarlierImports> {
+        Some(&self.earlier)
     }
 
     fn note_step(&self, action: &str, details: &str) {
@@ -72,9 +71,9 @@ impl MovingCustomers {
         self.root.ask(Vec::new(), work).await.map_err(|error| HttpError::busy(error.message(&english())))
     }
 
-    fn flow<'a>(&'a self, who: &'a str, first_owner: Option<u64>) -> ImportFlow<'a, CustomerImporter<BookOfMove<'a>>> {
+    fn flow<'a>(&'a self, who: &'a str, earlier: EarlierImports) -> ImportFlow<'a, CustomerImporter<BookOfMove<'a>>> {
         let importer = CustomerImporter {
-            book: BookOfMove { customers: self, who, first_owner },
+            book: BookOfMove { customers: self, who, earlier },
             by: OperatorNumber(who.to_owned()),
             sender: FileSender::Mover,
             notation: Notation::of(&self.clock.directory()),
@@ -85,37 +84,30 @@ impl MovingCustomers {
     }
 
     /// With `preview` in the options nothing is kept, not even the file. Points wait for the first programme if there
-    /// is none yet. With the [`MovingCustomers::next_owner`] of the first try, the undo covers earlier tries too.
+    /// is none yet.
     pub async fn import(
         &self,
         who: &str,
         name: &str,
         file: SentFile,
-        mut options: FileOptions,
-        first_owner: Option<u64>,
+        options: FileOptions,
+        earlier: EarlierImports,
     ) -> Result<ImportReport, FlowError> {
-        let flow = self.flow(who, first_owner);
-        let mut report = flow.new_report(name, options.clone())?;
-        flow.check(file.clone(), &mut report).await?;
-        if report.columns.has("points") && self.ask(|root, _| root.programmes().is_empty()).await? {
-            options.set_answer(PROGRAMME_QUESTION, FIRST_PROGRAMME);
-            let asked = std::mem::replace(&mut report, flow.new_report(name, options.clone())?).options;
-            flow.check(file.clone(), &mut report).await?;
-            report.warn("no-programme", "", name);
-            report.options = asked;
+        let flow = self.flow(who, earlier);
+        if !options.preview {
+            return flow.take(None, ImportStep::Begin { name: name.to_owned(), file, options }).await;
         }
-        if options.preview {
-            return Ok(report);
-        }
-        flow.take(None, ImportStep::Begin { name: name.to_owned(), file, options }).await
+        let mut report = flow.new_report(name, options)?;
+        flow.check(file, &mut report).await?;
+        Ok(report)
     }
 
     pub async fn undo(&self, who: &str, import: &str) -> Result<ImportReport, FlowError> {
-        self.flow(who, None).undo(Some(import)).await
+        self.flow(who, EarlierImports::default()).undo(Some(import)).await
     }
 
-    pub async fn next_owner(&self) -> Result<u64, FlowError> {
-        Ok(self.ask(|root, _| root.next_owner()).await?)
+    pub async fn snapshot(&self) -> Result<Vec<u8>, FlowError> {
+        Ok(to_body(&self.ask(|root, _| BookBeforeImport::of(root)).await?))
     }
 
     pub async fn records(&self) -> Result<Vec<CustomerRecord>, FlowError> {

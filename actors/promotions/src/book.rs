@@ -124,7 +124,7 @@ struct HistoryEntry<'a> {
 #[derive(Clone)]
 pub struct PromotionBook {
     pub(crate) database: Database,
-    clock: Clock,
+    pub(crate) clock: Clock,
     notifiers: Vec<Notifier>,
 }
 

@@ -19,6 +19,7 @@ pub mod counters;
 pub mod customer_price_lists;
 mod events;
 pub mod explain;
+mod moving_in;
 mod pages;
 mod recovery;
 pub mod replay;

@@ -7,9 +7,10 @@ use std::rc::Rc;
 use chrono::{Datelike, Days, Months, NaiveDate};
 use domain::loyalty::phone;
 use domain::money::Money;
+use domain::quantity::{Quantity, Unit};
 use domain::serial_number::serial_number;
 use sea_orm::DbErr;
-use trade::past::PastReceipt;
+use trade::past::{PastLine, PastReceipt};
 use trade::receipts::{self, ReceiptKey, ReceiptListing, StoredReceiptKind};
 use trade::sales::{CustomerSpending, CustomerVisit};
 use web::address::with_query;
@@ -30,7 +31,7 @@ const SEQUENCE_DIGITS_MAX: usize = 8;
 /// A piece is sold again only after it has come back.
 const SERIAL_SALES_MAX: u32 = 5;
 /// A purchase at an earlier till is named after this many of its lines.
-const PAST_NAMES_MAX: usize = 3;
+const PAST_NAMES_MAX: usize = 8;
 
 type PanelPage = Page<(), ReceiptsState>;
 
@@ -40,9 +41,19 @@ pub(crate) async fn contribute(page: PanelPage, topic: Rc<PageTopic>) -> Contrib
         PageTopic::Customer { numbers, may_see_numbers } if page.may(ViewSales) => {
             for_customer(&page, numbers, *may_see_numbers).await
         }
+        PageTopic::PersonalData { numbers } => past_purchases(&page, numbers).await,
         _ => Ok(Contribution::default()),
     };
     answer.map_err(HttpError::internal)
+}
+
+async fn past_purchases(page: &PanelPage, numbers: &[String]) -> Result<Contribution, DbErr> {
+    let mut past = Vec::new();
+    for number in numbers {
+        past.extend(trade::past::of_customer(&page.reader, number).await?);
+    }
+    let part = (!past.is_empty()).then(|| ("purchases_at_earlier_till", serde_json::json!(past)));
+    Ok(Contribution { personal_data: part.into_iter().collect(), ..Contribution::default() })
 }
 
 async fn for_search(page: &PanelPage, typed: &str) -> Result<Contribution, DbErr> {
@@ -185,7 +196,12 @@ fn purchase_row(page: &PanelPage, loaded: &LoadedReceipt) -> PanelRow {
 }
 
 fn past_row(page: &PanelPage, receipt: &PastReceipt) -> PanelRow {
-    let names = Vec::from_iter(receipt.lines.iter().take(PAST_NAMES_MAX).map(|line| line.name.as_str()));
+    // It has no page of its own, and a return needs what each line has cost.
+    let priced = |line: &PastLine| {
+        let times = format!("{} × ", page.l10n.quantity(line.quantity, Unit::Piece));
+        format!("{}{} {}", if line.quantity == Quantity::ONE { "" } else { &times }, line.name, page.amount(line.total))
+    };
+    let names = Vec::from_iter(receipt.lines.iter().take(PAST_NAMES_MAX).map(priced));
     PanelRow {
         icon: "receipt",
         title: if receipt.has_items() { names.join(", ") } else { receipt.number.clone() },

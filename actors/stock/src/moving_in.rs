@@ -11,7 +11,7 @@ use domain::money::Price;
 use domain::quantity::Quantity;
 use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
 use domain::text::name_form;
-use program::items::{BuyingTerms, MovedCount, MovedStock, MovedTerms, OpenedStock};
+use program::items::{BuyingTerms, MovedCount, MovedStock, MovedTerms};
 use sea_orm::{DbErr, FromQueryResult};
 use serde::{Deserialize, Serialize};
 
@@ -22,6 +22,9 @@ use crate::{Stock, StockError, on_hand};
 
 /// A count of this many lines holds the ledger for about a second.
 const COUNT_LINES_MAX: usize = 10_000;
+const ANY_MOVE: &str = "move-in %";
+/// An undo gives this reference to the counts that restore an earlier move's stock.
+const RESTORED: &str = "move-in restored";
 const TERMS_AT_ONCE: usize = 2_000;
 const TERMS: UpsertSpec = UpsertSpec {
     key: &["store", "item"],
@@ -43,18 +46,81 @@ struct TermsRow {
 #[derive(Default, Serialize, Deserialize)]
 struct SetupBefore {
     terms: Vec<TermsRow>,
-    added_suppliers: Vec<String>,
+    /// These are the forms of the names that no active supplier had.
+    added_suppliers: BTreeSet<String>,
+    /// An earlier move has opened these stores, and they had this much when its counts were replaced.
+    #[serde(default)]
+    levels: BTreeMap<String, Vec<DocumentLine>>,
 }
 
-async fn counts_of_move(db: &dyn Executor, reference: &str) -> Result<Vec<StockDocument>, DbErr> {
-    let select = "SELECT id FROM stock_document WHERE kind = 'count' AND state = 'posted' AND reference = $1";
-    by_ids(db, &db::sql(select, [reference.into()]).fetch_column(db).await?).await
+/// `pattern` is one for `LIKE`, and the result has the oldest count first.
+async fn counts_of_move(db: &dyn Executor, pattern: &str) -> Result<Vec<StockDocument>, DbErr> {
+    let select =
+        "SELECT id FROM stock_document WHERE kind = 'count' AND state = 'posted' AND reference LIKE $1 ORDER BY id";
+    by_ids(db, &db::sql(select, [pattern.into()]).fetch_column(db).await?).await
+}
+
+/// Returns a line for each item of these counts of the store, with the quantity that it has now.
+async fn lines_now(
+    db: &dyn Executor,
+    store: &str,
+    counts: &[StockDocument],
+) -> Result<BTreeMap<String, DocumentLine>, DbErr> {
+    let counted = counts.iter().filter(|count| count.store == store).flat_map(|count| &count.lines);
+    let prices = BTreeMap::from_iter(counted.map(|line| (line.item.clone(), line.price)));
+    let levels = on_hand(db, store, &Vec::from_iter(prices.keys().cloned())).await?;
+    let line = |(item, price): (String, Option<Price>)| {
+        let line = DocumentLine { price, ..DocumentLine::new(&item, levels.get(&item).copied().unwrap_or_default()) };
+        (item, line)
+    };
+    Ok(prices.into_iter().map(line).collect())
+}
+
+/// Returns the stored terms for each of these, in the same order.
+async fn stored_terms(db: &dyn Executor, moved: &[MovedTerms]) -> Result<Vec<TermsRow>, DbErr> {
+    let keys = moved.iter().flat_map(|it| values![it.store.as_str(), it.item.as_str()]).collect();
+    let stored: Vec<TermsRow> = STORED_TERMS.fetch(db, keys).await?;
+    let stored = BTreeMap::from_iter(stored.iter().map(|row| ((&row.store, &row.item), row)));
+    let find = |MovedTerms { store, item, .. }: &MovedTerms| {
+        let blank = || TermsRow { store: store.clone(), item: item.clone(), ..TermsRow::default() };
+        stored.get(&(store, item)).map_or_else(blank, |row| (*row).clone())
+    };
+    Ok(moved.iter().map(find).collect())
 }
 
 impl Stock {
-    /// Posts counts that have this `reference`. In a store that has not sold yet they replace the earlier counts with
-    /// it, so the opening stock is booked once. In any other, only items that it has never had are counted.
-    pub async fn move_in(&self, who: &str, reference: &str, moved: MovedStock) -> Result<OpenedStock, StockError> {
+    /// Returns what [`Stock::undo_move`] needs. Store it before [`Stock::move_in`], which may be interrupted.
+    pub async fn undo_record(&self, reference: &str, moved: &MovedStock) -> Result<Vec<u8>, DbErr> {
+        let db = &self.database.reader;
+        let mut terms = Vec::new();
+        for part in moved.terms.chunks(TERMS_AT_ONCE) {
+            terms.extend(stored_terms(db, part).await?);
+        }
+        let named = moved.terms.iter().filter_map(|it| it.terms.supplier.as_deref());
+        let mut added_suppliers = BTreeSet::from_iter(named.map(name_form));
+        for active in suppliers::all(db).await?.values().filter(|supplier| !supplier.is_archived) {
+            added_suppliers.remove(&name_form(&active.name));
+        }
+        let mut earlier = counts_of_move(db, ANY_MOVE).await?;
+        earlier.retain(|count| count.reference != reference);
+        let mut levels = BTreeMap::new();
+        for store in BTreeSet::from_iter(moved.counts.iter().map(|count| &count.store)) {
+            if moved.recounted.contains(store) || !self.has_sold(store).await? {
+                levels.insert(store.clone(), lines_now(db, store, &earlier).await?.into_values().collect());
+            }
+        }
+        Ok(to_json(&SetupBefore { terms, added_suppliers, levels }).into_bytes())
+    }
+
+    async fn has_sold(&self, store: &str) -> Result<bool, DbErr> {
+        let all_days = NaiveDate::default()..=self.clock.today() + chrono::Days::new(2);
+        Ok(trade::sales::count_receipts(&self.database.reader, all_days, Some(store)).await? > 0)
+    }
+
+    /// Posts counts that have this `reference`, which begins with "move-in ". They replace those of all moves, so the
+    /// opening stock is booked once. In a store that has sold and is not to be recounted, only items that it has never
+    /// had are counted. Returns how many quantities were left out for that reason.
+    pub async fn move_in(&self, who: &str, reference: &str, moved: MovedStock) -> Result<u64, StockError> {
         // A restore cannot bring the items back, so the files must be added again anyway.
         let stock = self.unlisted();
         stock.index_catalogue().await?;
@@ -65,70 +131,86 @@ impl Stock {
         }
         let mut kept = 0;
         for (store, lines) in by_store {
-            kept += stock.open_store(who, reference, &store, lines).await?;
+            if moved.recounted.contains(&store) || !stock.has_sold(&store).await? {
+                stock.reopen_store(who, reference, &store, lines).await?;
+            } else {
+                kept += stock.count_new_items(who, reference, &store, lines).await?;
+            }
         }
-        let before = stock.put_moved_terms(who, moved.terms).await?;
-        Ok(OpenedStock { kept, undo_record: to_json(&before).into_bytes() })
+        stock.put_moved_terms(who, moved.terms).await?;
+        Ok(kept)
     }
 
-    async fn open_store(
+    /// Returns how many other quantities the store keeps instead of these.
+    async fn count_new_items(
         &self,
         who: &str,
         reference: &str,
         store: &str,
         mut lines: BTreeMap<String, DocumentLine>,
     ) -> Result<u64, StockError> {
+        let stocked = on_hand(&self.database.reader, store, &Vec::from_iter(lines.keys().cloned())).await?;
+        let left_out = lines.extract_if(.., |item, _| stocked.contains_key(item));
+        let kept =
+            left_out.filter(|(item, line)| line.quantity.is_positive() && stocked[item] != line.quantity).count();
+        lines.retain(|_, line| line.quantity.is_positive());
+        self.replace_counts(who, reference, store, &[], lines.into_values().collect()).await?;
+        Ok(kept as u64)
+    }
+
+    async fn reopen_store(
+        &self,
+        who: &str,
+        reference: &str,
+        store: &str,
+        mut lines: BTreeMap<String, DocumentLine>,
+    ) -> Result<(), StockError> {
         let db = &self.database.reader;
-        let mut earlier = counts_of_move(db, reference).await?;
+        let mut earlier = counts_of_move(db, ANY_MOVE).await?;
         earlier.retain(|count| count.store == store);
-        let counted = |line: &DocumentLine| (line.item.clone(), (line.quantity, line.price));
-        let earlier_lines = BTreeMap::from_iter(earlier.iter().flat_map(|count| &count.lines).map(counted));
-
-        let mut kept = 0;
-        let all_days = NaiveDate::default()..=self.clock.today() + chrono::Days::new(2);
-        if trade::sales::count_receipts(db, all_days, Some(store)).await? > 0 {
-            let stocked = on_hand(db, store, &Vec::from_iter(lines.keys().cloned())).await?;
-            let left_out = lines.extract_if(.., |item, _| stocked.contains_key(item));
-            kept = left_out
-                .filter(|(item, line)| line.quantity.is_positive() && !earlier_lines.contains_key(item))
-                .count();
-            earlier.clear();
-        } else {
-            let is_repeated = |line: &DocumentLine| match earlier_lines.get(&line.item) {
-                Some((quantity, price)) => *quantity == line.quantity && line.price.is_none_or(|it| Some(it) == *price),
-                None => line.quantity.is_zero(),
-            };
-            if lines.values().all(is_repeated) {
-                return Ok(0);
-            }
-            for (item, (quantity, price)) in earlier_lines {
-                let line = lines.entry(item).or_insert_with_key(|item| DocumentLine::new(item, quantity));
-                line.price = line.price.or(price);
-            }
+        let earlier_lines = lines_now(db, store, &earlier).await?;
+        let levels = on_hand(db, store, &Vec::from_iter(lines.keys().cloned())).await?;
+        let is_repeated = |line: &DocumentLine| {
+            let has_same_cost = |known: &DocumentLine| line.price.is_none() || line.price == known.price;
+            levels.get(&line.item).copied().unwrap_or_default() == line.quantity
+                && earlier_lines.get(&line.item).is_none_or(has_same_cost)
+        };
+        if lines.values().all(is_repeated) {
+            return Ok(());
         }
+        // An item that the store has never had needs no count of zero.
+        lines.retain(|item, line| line.quantity.is_positive() || levels.contains_key(item));
+        for (item, known) in earlier_lines {
+            let price = known.price;
+            let line =
+                lines.entry(item).or_insert(DocumentLine { quantity: known.quantity.max(Quantity::ZERO), ..known });
+            line.price = line.price.or(price);
+        }
+        self.replace_counts(who, reference, store, &earlier, lines.into_values().collect()).await
+    }
 
-        let lines = Vec::from_iter(lines.into_values().filter(|line| line.quantity.is_positive()));
+    async fn replace_counts(
+        &self,
+        who: &str,
+        reference: &str,
+        store: &str,
+        earlier: &[StockDocument],
+        lines: Vec<DocumentLine>,
+    ) -> Result<(), StockError> {
         let change = self.begin().await?;
         for count in earlier {
             change.reverse(who, count.id).await?;
         }
         for part in lines.chunks(COUNT_LINES_MAX) {
             let blank = StockDocument::new(StockDocumentKind::Count, store.to_owned());
-            change
-                .enter(who, StockDocument { lines: part.to_vec(), reference: reference.to_owned(), ..blank }, None)
-                .await?;
+            let count = StockDocument { lines: part.to_vec(), reference: reference.to_owned(), ..blank };
+            change.enter(who, count, None).await?;
         }
-        change.transaction.commit().await?;
-        Ok(kept as u64)
+        Ok(change.transaction.commit().await?)
     }
 
     /// Returns the ids of the suppliers by the forms of their names, and adds those that are missing.
-    async fn suppliers_named(
-        &self,
-        who: &str,
-        names: BTreeSet<&str>,
-        added: &mut Vec<String>,
-    ) -> Result<BTreeMap<String, String>, StockError> {
+    async fn suppliers_named(&self, who: &str, names: BTreeSet<&str>) -> Result<BTreeMap<String, String>, StockError> {
         let all = suppliers::all(&self.database.reader).await?.into_values();
         let mut known = BTreeMap::from_iter(all.map(|supplier| (name_form(&supplier.name), supplier)));
         for name in names {
@@ -137,42 +219,30 @@ impl Stock {
             if supplier.id.is_empty() || supplier.is_archived {
                 supplier.is_archived = false;
                 supplier.id = self.acting_for(who).put_supplier(supplier.clone()).await?;
-                added.push(supplier.id.clone());
             }
         }
         Ok(known.into_iter().map(|(form, supplier)| (form, supplier.id)).collect())
     }
 
-    async fn put_moved_terms(&self, who: &str, moved: Vec<MovedTerms>) -> Result<SetupBefore, StockError> {
-        let mut before = SetupBefore::default();
+    async fn put_moved_terms(&self, who: &str, moved: Vec<MovedTerms>) -> Result<(), StockError> {
         let names = moved.iter().filter_map(|it| it.terms.supplier.as_deref()).collect();
-        let ids = self.suppliers_named(who, names, &mut before.added_suppliers).await?;
+        let ids = self.suppliers_named(who, names).await?;
         for part in moved.chunks(TERMS_AT_ONCE) {
-            let keys = part.iter().flat_map(|it| values![it.store.as_str(), it.item.as_str()]).collect();
-            let stored: Vec<TermsRow> = STORED_TERMS.fetch(&self.database.reader, keys).await?;
-            let stored = BTreeMap::from_iter(stored.iter().map(|row| ((&row.store, &row.item), row)));
             let mut changed = Vec::new();
-            for MovedTerms { store, item, terms: BuyingTerms { cost, least, supplier } } in part {
-                let blank = || TermsRow { store: store.clone(), item: item.clone(), ..TermsRow::default() };
-                let old = stored.get(&(store, item)).map_or_else(blank, |row| (*row).clone());
+            for (old, moved) in stored_terms(&self.database.reader, part).await?.into_iter().zip(part) {
+                let BuyingTerms { cost, least, supplier } = &moved.terms;
+                let named = supplier.as_ref().and_then(|name| ids.get(&name_form(name)));
                 let new = TermsRow {
-                    supplier: supplier
-                        .as_ref()
-                        .and_then(|name| ids.get(&name_form(name)))
-                        .or(old.supplier.as_ref())
-                        .cloned(),
+                    supplier: named.or(old.supplier.as_ref()).cloned(),
                     price: cost.map(Price::thousandths).or(old.price),
                     least_stock: least.map(Quantity::thousandths).or(old.least_stock),
-                    ..blank()
+                    ..old.clone()
                 };
-                if new != old {
-                    before.terms.push(old);
-                    changed.push(new);
-                }
+                changed.extend((new != old).then_some(new));
             }
             self.write_terms(&changed).await?;
         }
-        Ok(before)
+        Ok(())
     }
 
     async fn write_terms(&self, rows: &[TermsRow]) -> Result<(), DbErr> {
@@ -183,19 +253,24 @@ impl Stock {
     }
 
     /// Reverses the counts that have this `reference`, restores the terms, and archives the suppliers that were added.
-    /// The latest of the `records` of [`Stock::move_in`] comes first.
+    /// The latest of the `records` of [`Stock::undo_record`] comes first.
     pub async fn undo_move(&self, who: &str, reference: &str, records: &[Vec<u8>]) -> Result<(), StockError> {
         let stock = self.unlisted().acting_for(who);
         for count in counts_of_move(&self.database.reader, reference).await? {
             stock.reverse(who, count.id).await?;
         }
         for record in records {
-            let SetupBefore { terms, added_suppliers } = from_json(&String::from_utf8_lossy(record))?;
+            let SetupBefore { terms, added_suppliers, levels } = from_json(&String::from_utf8_lossy(record))?;
+            for (store, mut lines) in levels.into_iter().filter(|(_, lines)| !lines.is_empty()) {
+                lines.iter_mut().for_each(|line| line.quantity = line.quantity.max(Quantity::ZERO));
+                let lines = lines.into_iter().map(|line| (line.item.clone(), line)).collect();
+                stock.reopen_store(who, RESTORED, &store, lines).await?;
+            }
             for part in terms.chunks(TERMS_AT_ONCE) {
                 stock.write_terms(part).await?;
             }
-            for id in added_suppliers {
-                let supplier = suppliers::get(&self.database.reader, &id).await?;
+            let is_added = |it: &Supplier| !it.is_archived && added_suppliers.contains(&name_form(&it.name));
+            for supplier in suppliers::all(&self.database.reader).await?.into_values().filter(is_added) {
                 stock.put_supplier(Supplier { is_archived: true, ..supplier }).await?;
             }
         }

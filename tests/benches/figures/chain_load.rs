@@ -1,7 +1,8 @@
-//! Real head office processes under the load of a whole chain, for the benches `sustained` and `scaling`.
+//! Real head office processes under the load of a whole chain, for the benches `sustained`, `scaling` and `history`.
 
 mod generator;
 mod head_office;
+pub(crate) mod moving_in;
 pub(crate) mod usage;
 mod webhook_sink;
 
@@ -111,18 +112,23 @@ pub(crate) struct ChainLoad {
 }
 
 impl ChainLoad {
-    pub(crate) async fn start(plan: LoadPlan) -> ChainLoad {
+    async fn connect(plan: LoadPlan) -> ChainLoad {
         let sink = WebhookSink::start();
         let office = LoadedOffice::start(plan, sink.address).await;
         let generator = StoreGenerator::connect(plan, &office.link_urls()).await;
+        ChainLoad { plan, sink, office, generator }
+    }
 
+    pub(crate) async fn start(plan: LoadPlan) -> ChainLoad {
+        let load = ChainLoad::connect(plan).await;
+        let ChainLoad { office, generator, .. } = &load;
         let _turn = Turn::take();
         generator.start_selling();
         generator.until_all_tills_sold().await;
         office.until_registered(generator.tills()).await;
         tokio::time::sleep(WARM_UP).await;
         generator.pause().await;
-        ChainLoad { plan, sink, office, generator }
+        load
     }
 
     /// Sells for the duration of the plan, and then waits for the receipts under way.

@@ -43,7 +43,7 @@ use table::Table;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-const NAMES: [&str; 28] = [
+const NAMES: [&str; 30] = [
     "till",
     "ledger",
     "screen",
@@ -68,6 +68,8 @@ const NAMES: [&str; 28] = [
     "books",
     "variants",
     "stores",
+    "history",
+    "repricing",
     "cluster",
     "sustained",
     "scaling",
@@ -112,6 +114,8 @@ fn main() {
             "console" => system.block_on(console::pages(&mut table)),
             "variants" => system.block_on(variants::measure(&mut table)),
             "stores" => system.block_on(estate::measure(&mut table)),
+            "history" => system.block_on(chain_load::moving_in::history(&mut table)),
+            "repricing" => system.block_on(chain_load::moving_in::repricing(&mut table)),
             "sustained" => system.block_on(sustained::measure(&mut table)),
             "scaling" => system.block_on(scaling::measure(&mut table, ReceiptFollowers::None)),
             "scaling-full" => system.block_on(scaling::measure(&mut table, ReceiptFollowers::All)),

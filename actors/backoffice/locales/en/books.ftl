@@ -75,6 +75,7 @@ return-on-deposits = On deposits, less those used
 return-on-purchases = On purchases
 return-exempt = { $amount } exempt
 return-note = Purchases are stock documents and paid-outs. Add the tax on rent and other costs from your own books. Nothing is filed from here.
+return-earlier-till = These figures leave out your earlier till. In this period it sold { $sales } and charged { $tax } of tax on that: add them from its own tax report.
 journal-title = For the accountant
 journal-about = One balanced entry for each store and day, ready to import into your books.
 journal-for = File for

@@ -1,7 +1,8 @@
 //! Selects the sums of an earlier till's sales, in the shapes that the queries on our own sums have.
 
-use sea_orm::ExprTrait;
+use db::{Executor, QueryExt};
 use sea_orm::sea_query::{Expr, Query, SelectStatement};
+use sea_orm::{DbErr, ExprTrait, FromQueryResult};
 use web::report::ReportArguments;
 
 use super::rows::within;
@@ -53,4 +54,18 @@ pub(super) fn store_days(arguments: &ReportArguments, store: &str) -> SelectStat
     let mut select = of_period(arguments, "hour");
     select.column("business_day").expr(Expr::cust(sums.join(", "))).and_where(Expr::col("store").eq(store));
     select.group_by_col("business_day").take()
+}
+
+/// It is all of the history in a period. The amounts are in minor units.
+#[derive(Default, FromQueryResult)]
+pub(crate) struct PastTotals {
+    pub(crate) receipts: i64,
+    pub(crate) net_sales: i64,
+    pub(crate) vat: i64,
+}
+
+pub(crate) async fn totals(db: &dyn Executor, arguments: &ReportArguments) -> Result<PastTotals, DbErr> {
+    let sums = [sum_as("counted", "receipts"), sum_as(NET_SALES, "net_sales"), sum_as("vat", "vat")];
+    let select = of_period(arguments, "hour").expr(Expr::cust(sums.join(", "))).group_by_col("summed_by").take();
+    Ok(select.fetch_row(db).await?.unwrap_or_default())
 }

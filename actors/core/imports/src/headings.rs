@@ -118,3 +118,13 @@ impl Headings {
         own.or_else(|| self.whole.get(&heading_key(name))?.field)
     }
 }
+
+const GIFT_CARD_NAMES: &str = "gift card|egift card|gift certificate|gift voucher|vend-internal-gift-card|\
+                               подарочная карта|подарочный сертификат|подарункова картка|подарунковий сертифікат";
+
+/// Tells whether another till's item is a gift card by its code or name, which may have an amount after it.
+pub fn names_gift_card(text: &str) -> bool {
+    // This passes over most texts quickly.
+    let may_be = !text.is_ascii() || text.as_bytes().windows(4).any(|part| part.eq_ignore_ascii_case(b"gift"));
+    may_be && matches_pattern(heading_key(text).trim_end_matches(char::is_numeric), GIFT_CARD_NAMES)
+}

@@ -35,7 +35,7 @@ use web::texts::Texts;
 pub use columns::{ImportColumn, ImportColumns};
 pub use desk::{ClaimedStep, ImportDesk, LongImporter};
 pub use flow::{FlowError, ImportFlow, Importer};
-pub use headings::{HeadingMeaning, Headings, PatternList, heading_key, matches_pattern};
+pub use headings::{HeadingMeaning, Headings, PatternList, heading_key, matches_pattern, names_gift_card};
 pub use kind::{ImportKind, ImportWords, Phrase};
 pub use options::FileOptions;
 pub use question::{ImportQuestion, QuestionInput};

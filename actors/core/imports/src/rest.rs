@@ -1,12 +1,16 @@
 //! Imports through the REST API: the parameters of its steps, and its answers.
 
-use actix_web::HttpResponse;
+use std::future::{Ready, ready};
+
+use actix_web::dev::Payload;
+use actix_web::web::Query;
+use actix_web::{FromRequest, HttpRequest, HttpResponse};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use web::forms::{FormData, lenient};
 use web::http_error::{HttpError, ProblemBody};
-use web::openapi::operation::OperationDoc;
+use web::openapi::operation::{OperationDoc, OperationPart};
 use web::routes::api::{JsonResponse, JsonResult};
 use web::texts::Language;
 
@@ -23,6 +27,21 @@ struct StepQuery {
 pub struct ImportStepPath {
     #[schemars(extend("enum" = ["check", "apply", "discard", "undo"]))]
     pub step: String,
+}
+
+/// It has all parameters of a request. The import flow checks them, and the two functions below describe them.
+pub struct ImportQuery(pub FormData);
+
+impl OperationPart for ImportQuery {}
+
+impl FromRequest for ImportQuery {
+    type Error = HttpError;
+    type Future = Ready<Result<ImportQuery, HttpError>>;
+
+    fn from_request(request: &HttpRequest, _: &mut Payload) -> Self::Future {
+        let query = Query::from_query(request.query_string()).map(|Query(pairs)| ImportQuery(pairs));
+        ready(query.map_err(|error| HttpError::bad_request(error.to_string())))
+    }
 }
 
 /// Describes a route that takes a file.

@@ -1,6 +1,7 @@
 //! How a feature on a server keeps up with items that are archived or merged, and with groups that are renamed.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::Arc;
 use std::time::Duration;
 
 use db::{Executor, SelectExt, node_settings};
@@ -126,6 +127,30 @@ pub struct MovedStock {
     /// A store has each item at most once.
     pub counts: Vec<MovedCount>,
     pub terms: Vec<MovedTerms>,
+    /// These stores have sold with our tills, and the counts are newer than those sales.
+    pub recounted: BTreeSet<String>,
+}
+
+/// It has the prices that stores have of their own, by the store's code and then by the item's.
+pub type StorePrices = BTreeMap<String, BTreeMap<String, Price>>;
+
+/// It is what an import of an earlier till's customers must know of those before it.
+#[derive(Clone, Default)]
+pub struct EarlierImports {
+    /// It has the customers from before the first try of this file, so that the undo covers all tries. It may be empty.
+    pub snapshot: Vec<u8>,
+    /// It has the id of each customer whom an earlier file has brought, by the key of a heading, a colon and its cell.
+    pub known_ids: Arc<HashMap<String, String>>,
+    /// Our tills have sold, so a balance may be newer here than in a file.
+    pub has_sold: bool,
+}
+
+/// A row of an earlier till's file has become this item.
+#[derive(Clone, Debug, Default, serde::Serialize, serde::Deserialize)]
+pub struct ItemOrigin {
+    pub code: String,
+    /// The row has this SKU. It may be empty, shared with other rows, or changed in a later file.
+    pub sku: String,
 }
 
 pub struct MovedCount {
@@ -141,13 +166,6 @@ pub struct MovedTerms {
     pub item: String,
     /// The supplier is a name here. What is `None` stays as it is.
     pub terms: BuyingTerms,
-}
-
-pub struct OpenedStock {
-    /// So many counts were left out, because their stores have begun to sell and keep stock of those items.
-    pub kept: u64,
-    /// It takes the terms and the new suppliers back.
-    pub undo_record: Vec<u8>,
 }
 
 /// One unit of an item takes this much of an ingredient.

@@ -1,10 +1,14 @@
 //! Reads the tax rules that are in force, for features that price things outside the till.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use db::Executor;
+use domain::ids::StoreId;
 use domain::tax::Tax;
+use link::datasets::encoded;
 use link::datasets::read::by_keys;
+use messages::codec::from_body;
 use messages::v1::settings::{SettingsSection, TILL_SETTINGS, TaxRules};
 use runtime::clock::Clock;
 use sea_orm::DbErr;
@@ -29,6 +33,25 @@ pub async fn read_tax_schedule(db: &dyn Executor, store: Option<&str>) -> Result
     let mut sections = by_keys::<TaxRules>(db, TILL_SETTINGS, keys).await?;
     let chain = sections.remove(TaxRules::NAME).unwrap_or_default();
     Ok(rules_at_store(chain, sections.into_values().next()))
+}
+
+/// It has the taxes of the chain under `None`, and those that stores have of their own, as they are stored.
+pub type TaxSections = BTreeMap<Option<StoreId>, TaxRules>;
+
+pub async fn read_tax_sections(db: &dyn Executor) -> Result<TaxSections, DbErr> {
+    let mut sections = BTreeMap::new();
+    let mut after = None;
+    loop {
+        let page = encoded::page(db, TILL_SETTINGS, TaxRules::NAME, after.as_deref(), 1_000).await?;
+        let Some(last) = page.last() else { return Ok(sections) };
+        after = Some(last.key.clone());
+        for row in page {
+            let store = row.key.strip_prefix(TaxRules::NAME).and_then(|rest| rest.strip_prefix('/')?.parse().ok());
+            if store.is_some() || row.key == TaxRules::NAME {
+                sections.insert(store, from_body(&row.body).map_err(|error| DbErr::Custom(error.to_string()))?);
+            }
+        }
+    }
 }
 
 /// A store's `own` rules, completed from the chain's. The classes are the chain's in their order and with their names,

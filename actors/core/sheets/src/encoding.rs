@@ -95,7 +95,10 @@ fn is_non_latin(bytes: &[u8]) -> bool {
         [_, 0xE3 | 0xEB | 0xEC, _] | [_, _, 0x80..=0xFF] => 1,
         _ => 0,
     };
-    bytes.windows(3).map(vote).sum::<i32>() > 0
+    // English text has signs of several bytes in it once a program has saved it in the wrong encoding.
+    let count = |test: fn(&u8) -> bool| bytes.iter().filter(|byte| test(byte)).count();
+    let is_mostly_english = count(u8::is_ascii_alphabetic) > 3 * count(|byte| !byte.is_ascii());
+    !is_mostly_english && bytes.windows(3).map(vote).sum::<i32>() > 0
 }
 
 /// How much a text looks like Russian or Ukrainian: frequent letters count for it, stray signs and capitals against.

@@ -52,6 +52,8 @@ pub(super) struct ItemDraft {
     pub(super) product_line: Option<u64>,
     /// This barcode is left out, because it is that of a pack of unknown size.
     pub(super) pack_barcode: Option<String>,
+    /// The item keeps its code, and this finds it too.
+    pub(super) new_sku: Option<String>,
     #[serde(skip)]
     pub(super) invalid: Option<ValidationError>,
 }
@@ -422,6 +424,11 @@ impl DraftReader {
         if says_no || ["none", "shipping"].iter().any(|word| taxable.eq_ignore_ascii_case(word)) {
             draft.guesses.push(("vat", "none".to_owned()));
         }
+        // The money for a gift card is owed to its holder, and is taxed when it is spent.
+        let is_untaxed = draft.cell("vat").is_none_or(|rate| ["", "none"].contains(&rate));
+        if layout.system.is_some() && is_untaxed && draft.cell("name").is_some_and(imports::names_gift_card) {
+            draft.guesses.extend([("gift_card", "yes".to_owned()), ("vat", "none".to_owned())]);
+        }
         if let Some(class) = draft.cell_mut("tax_class").filter(|class| *class == "parent") {
             *class = self.parent_of(row).map(|product| product.tax_class.clone()).unwrap_or_default();
         }
@@ -481,7 +488,8 @@ impl DraftReader {
     }
 
     fn share_product_cells(&mut self, handle: &str, draft: &mut ItemDraft) {
-        const SHARED_COLUMNS: [&str; 7] = ["name", "group", "unit", "vat", "tax", "tax_class", "gift_card"];
+        const SHARED_COLUMNS: [&str; 8] =
+            ["name", "group", "unit", "vat", "tax", "tax_class", "gift_card", "not_for_sale"];
         if handle != self.product.handle {
             let shared_cells =
                 draft.cells.iter().filter(|(column, _)| SHARED_COLUMNS.contains(column)).cloned().collect();

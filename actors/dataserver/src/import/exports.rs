@@ -120,6 +120,18 @@ fn join_barcodes(layout: &ImportLayout, row: &Row, draft: &mut ItemDraft) {
     }
 }
 
+/// An item that no shop of the other till sells, such as an ingredient or a draft, keeps its stock and is not for sale.
+fn read_offer(layout: &ImportLayout, row: &Row, draft: &mut ItemDraft) {
+    let cells = layout.places.iter().filter(|(field, _)| *field == "offered").map(|(_, at)| row.cell(*at));
+    let is_hidden = |text: &str| {
+        cell::flag(text) == Ok(false) || ["draft", "archived"].iter().any(|word| text.eq_ignore_ascii_case(word))
+    };
+    let hidden = cells.filter(|text| !text.is_empty()).map(is_hidden).reduce(|all, one| all && one);
+    if let Some(is_hidden) = hidden {
+        draft.set_cell("not_for_sale", if is_hidden { "yes" } else { "no" }.to_owned());
+    }
+}
+
 /// Replaces the draft's cell, if it has one, by what `change` makes of it.
 fn rewrite(draft: &mut ItemDraft, column: &str, change: impl FnOnce(&str) -> &str) {
     if let Some(text) = draft.cell_mut(column) {
@@ -162,6 +174,7 @@ impl ExportTranslator {
         draft: &mut ItemDraft,
     ) -> Result<(), ValidationError> {
         join_barcodes(layout, row, draft);
+        read_offer(layout, row, draft);
         match layout.system {
             Some(LIGHTSPEED) => translate_lightspeed(draft),
             Some(VEND) => self.translate_vend(layout, row, draft)?,
@@ -194,7 +207,11 @@ impl ExportTranslator {
 
     /// Vend gives a tax's name, and its rate as a fraction: 0.15. The outlet's default tax may have no rate.
     fn translate_vend(&self, layout: &ImportLayout, row: &Row, draft: &mut ItemDraft) -> Result<(), ValidationError> {
-        rewrite(draft, "vat", |name| if name.eq_ignore_ascii_case("default tax") { "yes" } else { name });
+        rewrite(draft, "vat", |name| match name.to_lowercase().as_str() {
+            "default tax" => "yes",
+            lower if lower.starts_with("no ") && lower.ends_with(" tax") => "none",
+            _ => name,
+        });
         let text = layout.text(row, "tax_fraction");
         if text.is_empty() {
             return Ok(());

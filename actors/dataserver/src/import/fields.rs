@@ -132,6 +132,19 @@ impl CellReader {
             }
         }
 
+        let new_sku = draft.new_sku.clone().filter(|sku| !item.barcodes.contains(sku));
+        if let Some(with_sku) =
+            new_sku.map(|sku| Item { barcodes: [&item.barcodes[..], &[sku]].concat(), ..item.clone() })
+            && domain::item::check(&with_sku).is_ok()
+        {
+            item = with_sku;
+        }
+        if old.is_none() && draft.guesses.iter().any(|(column, _)| *column == "gift_card") && item.gift_card {
+            remarks.push(CellRemark::new("gift-card"));
+        }
+        if self.is_export && item.not_for_sale && old.is_none_or(|old| !old.not_for_sale) {
+            remarks.push(CellRemark::new("not-offered"));
+        }
         draft.fiscal.apply(&mut item, old.is_none(), &mut remarks);
         draft.variant.apply(&mut item, &mut remarks)?;
         self.set_open_price(&mut item, draft, &mut remarks)?;

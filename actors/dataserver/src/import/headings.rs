@@ -113,9 +113,9 @@ impl ColumnClaims {
             if is_side_column(claim.field) || claim.field == "tax_number" {
                 return Some(ColumnClaim { column: Some(at), ..claim });
             }
-            // Only a price can become a wrong number. Programs rely on the order in which other fields are chosen.
-            let is_asked = claim.field == "price";
+            // Only these can become a wrong amount. Programs rely on the order in which other fields are chosen.
             let lower = heading.to_lowercase();
+            let is_asked = claim.field == "price" || lower.starts_with("outlet_tax_");
             let first_namesake = header.iter().position(|other| other.to_lowercase() == lower);
             Some(ColumnClaim { column: first_namesake.filter(|_| !is_asked), ..claim })
         };

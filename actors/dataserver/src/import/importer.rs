@@ -1,10 +1,8 @@
 //! The part of items and cashiers in the shared import flow.
 
-use std::cell::RefCell;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use domain::item::Item;
 use domain::validation::ValidationError;
 use domain::validation_error;
 use imports::{
@@ -19,6 +17,7 @@ use tokio::task::JoinHandle;
 use super::history::UndoShelf;
 use super::items::{self, FileCheck};
 use super::layout::ImportLayout;
+use super::moving_in::MovingRows;
 use super::plan::ImportPlan;
 use super::records::RecordImporter;
 use super::{cashiers, gaps, headings, in_background, rivals};
@@ -26,18 +25,12 @@ use crate::invalid::InvalidRecord;
 use crate::publisher::imports::BlockFeeder;
 use crate::requests::{DEFAULT_TAX, ImportSubject, PublishError};
 
-/// A row of a file, and the item as that row leaves it.
-pub struct RowItem {
-    pub line: u64,
-    pub item: Item,
-}
-
 pub struct CatalogueImporter<'a> {
     pub(super) feeder: BlockFeeder<'a>,
     subject: ImportSubject,
     scratch: &'a Path,
-    /// A check fills it if the file is one of a move.
-    pub(super) row_items: RefCell<Vec<RowItem>>,
+    /// It is there if the file is one of a move.
+    pub(super) moving: Option<MovingRows>,
 }
 
 /// Somebody asks for a step of the import of items or of cashiers.
@@ -71,7 +64,7 @@ impl RecordImporter {
         feeder: BlockFeeder<'a>,
     ) -> ImportFlow<'a, CatalogueImporter<'a>> {
         let who = feeder.author;
-        let importer = CatalogueImporter { feeder, subject, scratch, row_items: RefCell::default() };
+        let importer = CatalogueImporter { feeder, subject, scratch, moving: None };
         ImportFlow { database: &self.ports.database, importer, who, now_ms: self.ports.clock.now_ms() }
     }
 
@@ -154,7 +147,6 @@ impl CatalogueImporter<'_> {
         report.source = sheet.source().to_string();
         report.bytes_total = sheet.bytes_total();
         let is_of_items = self.subject == ImportSubject::Items;
-        let is_moving_in = self.feeder.shelf == UndoShelf::MovingIn;
         // The rows of cashiers are not shown, because they have PINs.
         if is_of_items {
             report.show_rows(&first_rows);
@@ -167,7 +159,11 @@ impl CatalogueImporter<'_> {
             invalid,
         })?;
         if is_of_items {
-            layout.has_minor_prices = gaps::has_minor_prices(report, is_moving_in);
+            // A move reads these columns by itself.
+            report
+                .notes
+                .retain(|note| self.moving.is_none() || !["stock-columns", "cost-columns"].contains(&note.kind));
+            layout.has_minor_prices = gaps::has_minor_prices(report, self.moving.is_some());
         }
         tracing::info!(file = %report.name, bytes = report.bytes_total, "import started");
         self.feeder.progress.send_replace(report.clone());
@@ -186,7 +182,7 @@ impl CatalogueImporter<'_> {
             report,
             progress: self.feeder.progress,
             plan: &mut plan,
-            row_items: is_moving_in.then_some(&self.row_items),
+            moving: self.moving.as_ref(),
         };
         if is_of_items {
             items::check(check, sheet, default_tax.as_deref(), ports.clock.now()).await?;

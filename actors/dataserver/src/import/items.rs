@@ -1,6 +1,5 @@
 //! Compares a file of items with the catalogue: which item each row means, what changes, and what clashes.
 
-use std::cell::RefCell;
 use std::collections::HashMap;
 use std::collections::btree_map::{BTreeMap, Entry};
 use std::path::Path;
@@ -26,9 +25,9 @@ use tokio::sync::watch;
 use super::compare::{ComparedBatch, ComparedChange, ComparedItem, ComparedRow, ItemKeys, LookupNumber, RowComparer};
 use super::drafts::{DraftBatch, DraftReader, ItemDraft, MONEY_COLUMNS, code_from};
 use super::fields::{CellReader, CellRemark};
-use super::importer::RowItem;
 use super::index::KeyIndex;
 use super::layout::ImportLayout;
+use super::moving_in::{MovingRows, RowId, RowItem};
 use super::overridden::OverriddenPrices;
 use super::plan::ImportPlan;
 use super::report::{changed_row, refuse, remark, send_progress};
@@ -56,7 +55,7 @@ pub(crate) struct FileCheck<'a> {
     pub(crate) progress: &'a watch::Sender<ImportReport>,
     pub(crate) plan: &'a mut ImportPlan,
     /// It gets the item of each row, of which there may be [`MOVING_ITEMS_MAX`].
-    pub(crate) row_items: Option<&'a RefCell<Vec<RowItem>>>,
+    pub(crate) moving: Option<&'a MovingRows>,
 }
 
 /// The first row of the file that has a certain code.
@@ -94,7 +93,7 @@ pub(crate) async fn check(
     let layout = check.layout;
     let sample = CatalogueScan::default().next(db).await?.unwrap_or_default();
     let catalogue_is_empty = sample.is_empty();
-    let taxes = TaxReading::new(TaxClasses::read(db).await?, layout, vat, commonest_vat(sample))?;
+    let taxes = TaxReading::new(TaxClasses::read_with_stores(db).await?, layout, vat, commonest_vat(sample))?;
 
     let is_plain_csv = layout.is_native && matches!(sheet.source(), SheetSource::Csv { separator: ',', .. });
     let business = read_business(db).await?;
@@ -113,7 +112,7 @@ pub(crate) async fn check(
     let mut sorter = DraftSorter::new(check.scratch);
     let barcodes = KeyIndex::new(check.scratch)?;
     let codes = KeyIndex::new(check.scratch)?;
-    let keeps_items = check.row_items.is_some();
+    let keeps_items = check.moving.is_some();
     let mut comparison = Comparison {
         check,
         comparer: Arc::new(RowComparer { reading, taxes, now, keeps_items }),
@@ -184,6 +183,7 @@ impl Comparison<'_> {
         let stored = encoded::bodies(self.check.db, ITEMS, suspect_codes).await?;
         let mut drafts = Vec::with_capacity(batch.drafts.len());
         for mut draft in batch.drafts {
+            self.recall_origin(&mut draft);
             if draft.invalid.is_none() && !stored.contains_key(&draft.code) {
                 draft.invalid = self.identify(&mut draft).await?.err();
             }
@@ -193,6 +193,23 @@ impl Comparison<'_> {
         }
         check_count("row", self.seen.len(), if self.comparer.keeps_items { MOVING_ITEMS_MAX } else { ITEMS_MAX })?;
         Ok(drafts)
+    }
+
+    /// A row of a move stays the item that it became before, whatever has happened to its SKU since.
+    fn recall_origin(&mut self, draft: &mut ItemDraft) {
+        let Some(moving) = self.check.moving.filter(|_| draft.invalid.is_none()) else { return };
+        let system = self.check.layout.system.filter(|_| !draft.spare_code.is_empty());
+        let id = system.map(|system| format!("{system} {}", draft.spare_code));
+        let known = id.as_ref().and_then(|id| moving.origins.get(id));
+        let sku = draft.code.clone();
+        if let Some(known) = known {
+            if !sku.is_empty() && sku != known.sku && sku != known.code {
+                self.check.report.warn("new-sku", "", format_args!("{sku} → {}", known.code));
+                draft.new_sku = Some(sku.clone());
+            }
+            draft.code.clone_from(&known.code);
+        }
+        moving.row_ids.borrow_mut().extend(id.map(|id| (draft.line, RowId { id, sku })));
     }
 
     /// Begins to compare these drafts, and records the batch before them.
@@ -365,8 +382,9 @@ impl Comparison<'_> {
 
     fn record_item(&mut self, line: u64, compared: ComparedItem) -> Result<(), PublishError> {
         let ComparedItem { code, change, remarks, tax_note, keys, item } = compared;
-        if let Some((rows, item)) = self.check.row_items.zip(item) {
-            rows.borrow_mut().push(RowItem { line, item: *item });
+        if let Some((moving, item)) = self.check.moving.zip(item) {
+            let id = moving.row_ids.borrow_mut().remove(&line);
+            moving.items.borrow_mut().push(RowItem { line, item: *item, id });
         }
         let report = &mut *self.check.report;
         let code = code.as_str();

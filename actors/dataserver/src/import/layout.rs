@@ -9,7 +9,7 @@ use sheets::{Row, cell, key};
 
 use super::fiscal::{FISCAL_COLUMNS, is_type_heading};
 use super::headings::ColumnClaims;
-use super::systems::{ForeignSystem, is_cost_column, is_option_column, is_stock_column};
+use super::systems::{ForeignSystem, is_cost_column, is_offer_column, is_option_column, is_stock_column};
 use super::unread::UnreadColumn;
 use super::variants::{OptionColumn, VARIANT_COLUMNS, is_option_heading};
 use crate::requests::ImportSubject;
@@ -117,6 +117,7 @@ impl ImportLayout {
             let field = match key.as_str() {
                 _ if !report.columns.is_free(at) || report.columns.all[at].is_doubtful => continue,
                 _ if is_option_column(system, key) => "option",
+                _ if is_offer_column(system, key) => "offered",
                 _ if self.has("handle") && is_option_value(key) => "option",
                 _ if self.has("variant_of") && !self.has("variant_options") && is_option_heading(key) => "option",
                 "id" if system.is_none() && !self.has("code") && !self.has("barcodes") => "code",

@@ -1,19 +1,22 @@
 //! What moving in from another till does to the items. All of it is kept for one undo, whatever is imported meanwhile.
 
+use std::cell::RefCell;
+use std::collections::HashMap;
 use std::path::Path;
+use std::sync::Arc;
 
 use domain::item::{self, Item};
 use imports::{FileOptions, FlowError, ImportReport, SentFile};
 use link::datasets::{self, encoded};
 use messages::codec::to_body;
 use messages::v1::catalogue::ITEMS;
+use program::items::ItemOrigin;
 use sea_orm::DbErr;
 use tokio::sync::watch;
 
 pub use super::gaps::{MINOR, PRICE_UNIT};
 use super::headings::ITEM_FILE;
 use super::history::UndoShelf;
-use super::importer::RowItem;
 use super::plan::{ImportPlan, PlannedEdit};
 use super::records::RecordImporter;
 use super::{BLOCK_ROWS, gaps};
@@ -27,6 +30,27 @@ pub struct MovingItems<'a> {
     who: &'a str,
     scratch: &'a Path,
     progress: watch::Sender<ImportReport>,
+}
+
+/// A row of a file, and the item as that row leaves it.
+pub struct RowItem {
+    pub line: u64,
+    pub item: Item,
+    pub id: Option<RowId>,
+}
+
+pub struct RowId {
+    /// It names the other till and that till's own key of the row.
+    pub id: String,
+    pub sku: String,
+}
+
+/// A check learns from it which rows have come before, and puts what it finds into it.
+#[derive(Default)]
+pub(crate) struct MovingRows {
+    pub(super) origins: Arc<HashMap<String, ItemOrigin>>,
+    pub(super) row_ids: RefCell<HashMap<u64, RowId>>,
+    pub(super) items: RefCell<Vec<RowItem>>,
 }
 
 pub struct ReadItems {
@@ -49,14 +73,22 @@ impl<'a> MovingItems<'a> {
     }
 
     /// Checks a file, and saves its items unless the options ask for a preview or something stands against that.
-    pub async fn import(&self, name: &str, file: SentFile, options: FileOptions) -> Result<ReadItems, FlowError> {
-        let flow = self.catalogue.flow(ImportSubject::Items, self.scratch, self.feeder());
+    /// `origins` has the items that earlier files have brought, by [`RowId::id`].
+    pub async fn import(
+        &self,
+        name: &str,
+        file: SentFile,
+        options: FileOptions,
+        origins: Arc<HashMap<String, ItemOrigin>>,
+    ) -> Result<ReadItems, FlowError> {
+        let mut flow = self.catalogue.flow(ImportSubject::Items, self.scratch, self.feeder());
+        flow.importer.moving = Some(MovingRows { origins, ..MovingRows::default() });
         let mut report = flow.new_report(name, options)?;
         match flow.check(file, &mut report).await? {
             Some(plan) if !report.options.preview => drop(flow.save(plan, &mut report).await?),
             _ => ask_about_gaps(&mut report),
         }
-        Ok(ReadItems { report, rows: flow.importer.row_items.take() })
+        Ok(ReadItems { report, rows: flow.importer.moving.unwrap_or_default().items.take() })
     }
 
     /// Saves items that were changed or made by hand. The log names them after `name`.

@@ -12,7 +12,11 @@ use super::plan::field_names;
 use crate::invalid::InvalidRecord;
 
 /// These remarks on a row are about its data rather than about how it was read.
-const ROW_WARNINGS: [&str; 9] = [
+const ROW_WARNINGS: [&str; 13] = [
+    "gift-card",
+    "left-out",
+    "not-offered",
+    "unknown-tax",
     "cleared",
     "zero-price",
     "numeric-name",

@@ -7,10 +7,12 @@ use crate::requests::ImportSubject;
 pub(super) const CLOVER: &str = "Clover";
 pub(super) const ERPNEXT: &str = "ERPNext";
 pub(super) const LIGHTSPEED: &str = "Lightspeed";
+pub(super) const LOYVERSE: &str = "Loyverse";
 pub(super) const MOYSKLAD: &str = "MoySklad";
 pub(super) const ODOO: &str = "Odoo";
 pub(super) const PRESTASHOP: &str = "PrestaShop";
 pub(super) const SHOPIFY: &str = "Shopify";
+pub(super) const SQUARE: &str = "Square";
 pub(super) const SUMUP: &str = "SumUp";
 pub(super) const VEND: &str = "Vend";
 pub(super) const WIX: &str = "Wix";
@@ -39,7 +41,7 @@ static SYSTEMS: [ForeignSystem; 15] = [
         name: VEND,
         signs: &["handle", "retail_price|supply_price|variant_option_one_value"],
         columns: "handle: handle\ncode: sku\ngroup: product_category|type|product_type\nactive: active\n\
-                  vat: tax_name\ntax_fraction: tax_value\ncomponent: composite_sku",
+                  vat: tax_name|outlet_tax_*\ntax_fraction: tax_value\ncomponent: composite_sku",
         misleading: &[],
     },
     ForeignSystem {
@@ -97,7 +99,7 @@ static SYSTEMS: [ForeignSystem; 15] = [
         misleading: &["валюта (закуп", "валюта (мин", "валюта (опт"],
     },
     ForeignSystem {
-        name: "Loyverse",
+        name: LOYVERSE,
         signs: &["handle", "sold by weight|track stock|артикул|ref"],
         columns: "handle: handle\ncode: sku|ref",
         misleading: &[],
@@ -109,7 +111,7 @@ static SYSTEMS: [ForeignSystem; 15] = [
         misleading: &[],
     },
     ForeignSystem {
-        name: "Square",
+        name: SQUARE,
         signs: &["item name", "token|variation name"],
         columns: "spare_code: token\noption: variation name\nskip_row: archived",
         misleading: &[],
@@ -170,6 +172,19 @@ pub(super) fn is_option_column(system: Option<&str>, key: &str) -> bool {
         Some(MOYSKLAD) => key.starts_with("характеристика"),
         _ => false,
     }
+}
+
+/// Whether the column with this key says if the item is for sale. Loyverse has one for each shop.
+pub(super) fn is_offer_column(system: Option<&str>, key: &str) -> bool {
+    let headings = match system {
+        Some(LOYVERSE) => {
+            "available for sale*|disponible* para la venta*|disponible* à la vente*|доступ* для продаж*|zum verkauf*"
+        }
+        Some(SHOPIFY) => "status",
+        Some(SQUARE) => "sellable",
+        _ => return false,
+    };
+    imports::matches_pattern(key, headings)
 }
 
 fn is_among(column: &str, names: &str) -> bool {

@@ -56,6 +56,8 @@ pub(super) struct TaxReading {
     is_export: bool,
     /// The program exports only the names of taxes, which a shop without classes cannot know.
     has_only_names: bool,
+    /// Vend names the taxes of its outlets as it likes, so a name that is no class means "taxed".
+    has_outlet_taxes: bool,
 }
 
 impl TaxReading {
@@ -77,6 +79,10 @@ impl TaxReading {
             is_native: layout.is_native,
             is_export: layout.system.is_some(),
             has_only_names: matches!(layout.system, Some(CLOVER | ERPNEXT | VEND)),
+            has_outlet_taxes: layout
+                .columns
+                .iter()
+                .any(|it| it.field == Some("vat") && it.name.starts_with("outlet_tax_")),
         })
     }
 
@@ -170,11 +176,13 @@ impl TaxReading {
         let mut wanted: Vec<VatRate> = rates.split('|').map(|rate| rate.parse().ok()).collect::<Option<_>>()?;
         wanted.sort_unstable();
         let own = item.tax_class.as_ref().and_then(|id| self.classes.by_id(id));
-        own.into_iter().chain(self.classes.all().iter().filter(|class| !class.is_archived)).find(|class| {
+        let mut classes = own.into_iter().chain(self.classes.all().iter().filter(|class| !class.is_archived));
+        let of_chain = classes.clone().find(|class| {
             let mut rates: Vec<VatRate> = class.taxes.iter().map(|tax| tax.rate).collect();
             rates.sort_unstable();
             rates == wanted
-        })
+        });
+        of_chain.or_else(|| classes.find(|class| self.classes.has_in_stores(class, &wanted)))
     }
 
     /// A cell under "Tax" or "VAT" holds a rate, the name of a class, or yes or no.
@@ -208,6 +216,10 @@ impl TaxReading {
                     self.set_fallback(item);
                 }
                 Ok(TaxNote::new("unknown-rate", item.vat).filter(|_| is_new))
+            }
+            None if self.has_outlet_taxes => {
+                self.set_taxed(item, is_new)?;
+                Ok(TaxNote::new("unknown-tax", text).filter(|_| is_new))
             }
             None if self.classes.all().is_empty() || text.contains(char::is_numeric) => Err(not_a_rate),
             None => self.classes.named(text).map(|_| None),

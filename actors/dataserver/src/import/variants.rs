@@ -14,7 +14,7 @@ use super::drafts::code_from;
 use super::exports::option_value;
 use super::fields::{CUT_NAME_CHARS, CellRemark};
 use super::layout::ImportLayout;
-use super::systems::{MOYSKLAD, SUMUP, WOOCOMMERCE};
+use super::systems::{MOYSKLAD, SQUARE, SUMUP, WOOCOMMERCE};
 
 pub(super) const VARIANT_COLUMNS: [&str; 5] = ["brand", "tags", "variant_of", "base_name", "variant_options"];
 
@@ -56,7 +56,9 @@ impl OptionColumn {
         let mut columns = Vec::new();
         for (value_at, key) in keys.iter().enumerate() {
             let is_attribute = contains_any(key, "attribut|атрибут") && contains_any(key, "value|wert|значен");
-            if layout.system == Some(WOOCOMMERCE) && is_attribute && report.columns.is_free(value_at) {
+            let is_of_square = layout.system == Some(SQUARE) && key.starts_with("optionvalue");
+            if (layout.system == Some(WOOCOMMERCE) && is_attribute || is_of_square) && report.columns.is_free(value_at)
+            {
                 report.columns.all[value_at].field = Some("option_value");
             }
             if !matches!(report.columns.all[value_at].field, Some("option" | "variant" | "option_value")) {
@@ -148,6 +150,11 @@ impl VariantReader {
         }
     }
 
+    fn has_variation(&self, layout: &ImportLayout, row: &Row) -> bool {
+        self.options.first().is_some_and(|first| !option_value(layout, row, first.value_at).is_empty())
+            && !layout.text(row, "option").is_empty()
+    }
+
     fn read_options(&mut self, layout: &ImportLayout, row: &Row) -> Vec<VariantOption> {
         let mut options = Vec::new();
         for column in &mut self.options {
@@ -160,7 +167,7 @@ impl VariantReader {
             // A simple product lists its attributes in the same columns.
             Some(WOOCOMMERCE) if layout.text(row, "parent").is_empty() => options.clear(),
             // The name of a variation only sums up the options after it.
-            Some(SUMUP) if options.len() > 1 && !layout.text(row, "option").is_empty() => drop(options.remove(0)),
+            Some(SUMUP | SQUARE) if options.len() > 1 && self.has_variation(layout, row) => drop(options.remove(0)),
             _ => (),
         }
         fitted_options(options)

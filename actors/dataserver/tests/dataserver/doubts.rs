@@ -97,7 +97,7 @@ async fn a_row_whose_cells_are_names_of_columns_is_not_the_header() {
         "handle,sku,name,variant_option_one_name,retail_price,outlet_tax_A,outlet_tax_B,outlet_tax_C,outlet_tax_D\n\
          cap,C1,Cap,,5,,,,\nmug,M1,Mug,Title,4,Sales Tax,Sales Tax,Sales Tax,Sales Tax\n",
         &["C1|Cap|5.00|none|pc||", "M1|Mug|4.00|none|pc||"],
-        &["no-vat none: C1; M1", "unread-tax: outlet_tax_A; outlet_tax_B; outlet_tax_C; outlet_tax_D"],
+        &["no-vat none: C1", "unknown-rate none: M1", "unread-tax: outlet_tax_B; outlet_tax_C; outlet_tax_D"],
     )
     .await;
 }

@@ -4,6 +4,7 @@ move-title-from = Move in from { $name }
 move-about = Nothing changes until you move in. You can go on selling at your old till meanwhile.
 move-about-done = You have moved in. You can add newer files, and undo it all until your first sale.
 move-about-final = You have moved in. You can still add files, and nothing will be counted twice.
+move-about-more = You have moved in. What you have added since changes nothing until you make the changes.
 move-step-files = Add your files
 move-step-columns = Check the columns
 move-step-proof = See the proof
@@ -64,9 +65,21 @@ move-content-gift-cards = Gift cards
 move-content-sales = Sales history
 move-content-pictures = Pictures
 move-pieces = { $count } in stock
+move-quantities = { $n ->
+    [one] One quantity
+   *[other] { $count } quantities
+}
 move-terms = { $n ->
     [one] The cost or supplier of one item
    *[other] Costs or suppliers of { $count } items
+}
+move-changed-items = { $n ->
+    [one] Changes one item that you have
+   *[other] Changes { $count } items that you have
+}
+move-store-prices = { $n ->
+    [one] One price of a single store
+   *[other] { $count } prices of single stores
 }
 move-points = { $count } points
 move-balances = Balances of { $sum }
@@ -138,6 +151,10 @@ move-left-kept-stock = { $n ->
     [one] One item that has stock here already
    *[other] { $count } items that have stock here already
 }
+move-left-kept-balances = { $n ->
+    [one] One balance that stays as it is here
+   *[other] { $count } balances that stay as they are here
+}
 move-left-with-bad-row = { $n ->
     [one] One receipt with a bad row
    *[other] { $count } receipts with a bad row
@@ -173,6 +190,7 @@ move-stage-sales = Moving sales
 move-stage-pictures = Moving pictures
 move-stage-undoing = Taking it back
 move-pictures-failed = Pictures that could not be taken: { $count }. { $first }
+move-picture-no-item = no item has this code, barcode or name
 move-undo = Undo the move
 move-undo-help = The items, stock, customers, balances, sales history and pictures that came in are removed, and the fixes are taken back. What you have edited since stays. Your files wait here again.
 move-undone = The move was undone.
@@ -192,5 +210,10 @@ move-many-items = moving in works with at most { $max } items: use Items → Imp
 move-loose-picture = put the pictures into one ZIP file, each named after its item's code, barcode or name
 move-zip-damaged = the ZIP file is damaged, or has a password
 move-zip-empty = the ZIP file has no CSV or Excel file, and no JPEG or PNG picture
+move-zip-nested = it has the ZIP file { $name } in it: add that one by itself
 move-zip-entries = the ZIP file has more than { $max } files: split it
 move-no-rows = the file has no table: there is nothing below its first line
+move-fetch-private = the address is not a public one
+move-fetch-status = the server has answered { $status }
+move-fetch-no-answer = the server does not answer
+move-fetch-failed = it could not be downloaded: { $why }

@@ -5,6 +5,10 @@ proof-as-entered = { $n ->
     [one] On one, a cashier’s discount or another day’s price was taken as it was.
    *[other] On { $count }, a cashier’s discount or another day’s price was taken as it was.
 }
+proof-unsold = { $n ->
+    [one] One item is on none of these receipts, so check its price and tax yourself.
+   *[other] { $count } items are on none of these receipts, so check their prices and taxes yourself.
+}
 proof-old-total = Your old till charged
 proof-our-total = OpenStore would charge
 proof-difference = Difference
@@ -65,6 +69,8 @@ proof-price-fix = Make it { $old }
 proof-prices = Many items were last sold at other prices
 proof-prices-note = If you have changed them since, there is nothing to fix.
 proof-prices-fix = Take the prices they sold at
+proof-store-prices = Many items were sold at other prices in single stores
+proof-store-prices-fix = Give the stores their prices
 proof-missing = Items that were sold are not among your items
 proof-missing-note = If you no longer sell them, there is nothing to fix.
 proof-missing-fix = Add them

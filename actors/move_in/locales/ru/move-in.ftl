@@ -4,6 +4,7 @@ move-title-from = Переезд из { $name }
 move-about = До переезда ничего не меняется. Пока можно продавать на прежней кассе.
 move-about-done = Переезд выполнен. Можно добавить более свежие файлы, а до первой продажи — всё отменить.
 move-about-final = Переезд выполнен. Файлы можно добавлять и дальше: ничего не учтётся дважды.
+move-about-more = Вы переехали. Добавленное с тех пор ничего не изменит, пока вы не внесёте изменения.
 move-step-files = Добавьте файлы
 move-step-columns = Проверьте столбцы
 move-step-proof = Посмотрите сверку
@@ -62,9 +63,12 @@ move-content-gift-cards = Подарочные карты
 move-content-sales = История продаж
 move-content-pictures = Картинки
 move-pieces = В наличии: { $count }
+move-quantities = Остатков: { $count }
 move-terms = { $n ->
    *[other] Товаров с себестоимостью или поставщиком: { $count }
 }
+move-changed-items = Изменится ваших товаров: { $count }
+move-store-prices = Цен отдельных магазинов: { $count }
 move-points = Баллов: { $count }
 move-balances = Балансы на { $sum }
 move-cards = { $n ->
@@ -121,6 +125,7 @@ move-left-shop = { $n ->
 move-left-kept-stock = { $n ->
    *[other] Товаров, у которых здесь уже есть остаток: { $count }
 }
+move-left-kept-balances = Остатков, которые останутся прежними: { $count }
 move-left-with-bad-row = { $n ->
    *[other] Чеков с негодной строкой: { $count }
 }
@@ -151,6 +156,7 @@ move-stage-sales = Перенос продаж
 move-stage-pictures = Перенос картинок
 move-stage-undoing = Отмена
 move-pictures-failed = Картинок, которые не удалось взять: { $count }. { $first }
+move-picture-no-item = нет товара с таким кодом, штрихкодом или названием
 move-undo = Отменить переезд
 move-undo-help = Перенесённые товары, остатки, покупатели, балансы, история продаж и картинки удаляются, а исправления отменяются. Ваши правки после переезда остаются. Файлы снова будут ждать здесь.
 move-undone = Переезд отменён.
@@ -170,5 +176,10 @@ move-many-items = переезд работает не больше чем с { 
 move-loose-picture = сложите картинки в один ZIP и назовите каждую кодом, штрихкодом или названием товара
 move-zip-damaged = ZIP повреждён или защищён паролем
 move-zip-empty = в ZIP нет ни файлов CSV или Excel, ни картинок JPEG или PNG
+move-zip-nested = внутри есть ZIP-файл { $name }: добавьте его отдельно
 move-zip-entries = в ZIP больше { $max } файлов: разделите его
 move-no-rows = в файле нет таблицы: под первой строкой ничего нет
+move-fetch-private = адрес не из открытого интернета
+move-fetch-status = сервер ответил кодом { $status }
+move-fetch-no-answer = сервер не отвечает
+move-fetch-failed = не удалось скачать: { $why }

@@ -4,6 +4,7 @@ proof-note = Мы заново пробили продажи за ваши по�
 proof-as-entered = { $n ->
    *[other] Чеков, где скидка кассира или цена другого дня взята как есть: { $count }.
 }
+proof-unsold = Товаров, которых нет в этих чеках: { $count }. Проверьте их цены и налоги сами.
 proof-old-total = Прежняя касса взяла
 proof-our-total = OpenStore взял бы
 proof-difference = Разница
@@ -60,6 +61,8 @@ proof-price-fix = Поставить { $old }
 proof-prices = Многие товары в последнее время продавались по другим ценам
 proof-prices-note = Если вы с тех пор их изменили, исправлять нечего.
 proof-prices-fix = Взять цены из продаж
+proof-store-prices = Многие товары в отдельных магазинах продавались по другим ценам
+proof-store-prices-fix = Задать магазинам их цены
 proof-missing = Проданных товаров нет среди ваших товаров
 proof-missing-note = Если вы их больше не продаёте, исправлять нечего.
 proof-missing-fix = Добавить их

@@ -4,6 +4,7 @@ move-title-from = Переїзд із { $name }
 move-about = До переїзду нічого не змінюється. Поки що можна продавати на попередній касі.
 move-about-done = Переїзд виконано. Можна додати новіші файли, а до першого продажу — усе скасувати.
 move-about-final = Переїзд виконано. Файли можна додавати й далі: нічого не врахується двічі.
+move-about-more = Ви переїхали. Додане відтоді нічого не змінить, доки ви не внесете зміни.
 move-step-files = Додайте файли
 move-step-columns = Перевірте стовпці
 move-step-proof = Перегляньте звірку
@@ -62,9 +63,12 @@ move-content-gift-cards = Подарункові картки
 move-content-sales = Історія продажів
 move-content-pictures = Зображення
 move-pieces = У наявності: { $count }
+move-quantities = Залишків: { $count }
 move-terms = { $n ->
    *[other] Товарів із собівартістю або постачальником: { $count }
 }
+move-changed-items = Зміниться ваших товарів: { $count }
+move-store-prices = Цін окремих магазинів: { $count }
 move-points = Балів: { $count }
 move-balances = Баланси на { $sum }
 move-cards = { $n ->
@@ -121,6 +125,7 @@ move-left-shop = { $n ->
 move-left-kept-stock = { $n ->
    *[other] Товарів, що тут уже мають залишок: { $count }
 }
+move-left-kept-balances = Залишків, які лишаться незмінними: { $count }
 move-left-with-bad-row = { $n ->
    *[other] Чеків із непридатним рядком: { $count }
 }
@@ -151,6 +156,7 @@ move-stage-sales = Перенесення продажів
 move-stage-pictures = Перенесення зображень
 move-stage-undoing = Скасування
 move-pictures-failed = Зображень, які не вдалося взяти: { $count }. { $first }
+move-picture-no-item = немає товару з таким кодом, штрихкодом або назвою
 move-undo = Скасувати переїзд
 move-undo-help = Перенесені товари, залишки, покупці, баланси, історія продажів і зображення видаляються, а виправлення скасовуються. Ваші правки після переїзду лишаються. Файли знову чекатимуть тут.
 move-undone = Переїзд скасовано.
@@ -170,5 +176,10 @@ move-many-items = переїзд працює щонайбільше з { $max }
 move-loose-picture = складіть зображення в один ZIP і назвіть кожне кодом, штрихкодом або назвою товару
 move-zip-damaged = ZIP пошкоджено або захищено паролем
 move-zip-empty = у ZIP немає ні файлів CSV чи Excel, ні зображень JPEG чи PNG
+move-zip-nested = усередині є ZIP-файл { $name }: додайте його окремо
 move-zip-entries = у ZIP понад { $max } файлів: розділіть його
 move-no-rows = у файлі немає таблиці: під першим рядком нічого немає
+move-fetch-private = адреса не з відкритого інтернету
+move-fetch-status = сервер відповів кодом { $status }
+move-fetch-no-answer = сервер не відповідає
+move-fetch-failed = не вдалося завантажити: { $why }

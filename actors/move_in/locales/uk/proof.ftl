@@ -4,6 +4,7 @@ proof-note = Ми наново пробили продажі за ваші ос�
 proof-as-entered = { $n ->
    *[other] Чеків, де знижку касира або ціну іншого дня взято як є: { $count }.
 }
+proof-unsold = Товарів, яких немає в цих чеках: { $count }. Перевірте їхні ціни й податки самі.
 proof-old-total = Попередня каса взяла
 proof-our-total = OpenStore взяв би
 proof-difference = Різниця
@@ -60,6 +61,8 @@ proof-price-fix = Установити { $old }
 proof-prices = Багато товарів останнім часом продавалися за іншими цінами
 proof-prices-note = Якщо ви відтоді їх змінили, виправляти нічого.
 proof-prices-fix = Узяти ціни з продажів
+proof-store-prices = Багато товарів в окремих магазинах продавалися за іншими цінами
+proof-store-prices-fix = Задати магазинам їхні ціни
 proof-missing = Проданих товарів немає серед ваших товарів
 proof-missing-note = Якщо ви їх більше не продаєте, виправляти нічого.
 proof-missing-fix = Додати їх

@@ -20,6 +20,7 @@ const SHOP_HEADINGS: [&str; 8] = [
     "low stock ",
     "qty ",
 ];
+const PRICE_WORDS: &str = "price|precio|prix|preis|preço|prezzo|цена|ціна|ราคา";
 /// A field that finds the item may be read from a column that the items use too.
 const ITEM_KEYS: [&str; 5] = ["code", "barcode", "handle", "name", "option"];
 
@@ -27,7 +28,7 @@ const ITEM_KEYS: [&str; 5] = ["code", "barcode", "handle", "name", "option"];
 pub(super) struct ShopColumn {
     pub(super) at: usize,
     /// It is empty if the heading names none.
-    shop: String,
+    pub(super) shop: String,
 }
 
 pub(super) struct StockColumns {
@@ -39,6 +40,7 @@ pub(super) struct StockColumns {
     pub(super) place: Option<usize>,
     pub(super) quantities: Vec<ShopColumn>,
     pub(super) leasts: Vec<ShopColumn>,
+    pub(super) prices: Vec<ShopColumn>,
     pub(super) cost: Option<usize>,
     pub(super) supplier: Option<usize>,
     pub(super) picture: Option<usize>,
@@ -52,6 +54,18 @@ fn shop_in(heading: &str) -> Option<String> {
     Some(shop).filter(|shop| !["on hand", "in stock", "quantity", "level"].contains(&shop.to_lowercase().as_str()))
 }
 
+/// Returns the shop whose own prices stand under this heading: "Price Main St" of Square, "Price [Main St]" of Loyverse.
+pub(crate) fn price_shop(system: Option<&str>, heading: &str) -> Option<String> {
+    match system? {
+        "Square" => heading.strip_prefix("Price ").map(str::to_owned),
+        "Loyverse" => {
+            let (word, _) = heading.split_once('[')?;
+            shop_in(heading).filter(|_| imports::matches_pattern(&imports::heading_key(word), PRICE_WORDS))
+        }
+        _ => None,
+    }
+}
+
 /// Columns of stock that have no numbers give way to those with a weaker heading, such as Square's "New Quantity".
 fn meanings(table: &ImportTable, context: &OpeningContext) -> Vec<Option<HeadingMeaning>> {
     let header = table.sheet.full_header();
@@ -62,6 +76,8 @@ fn meanings(table: &ImportTable, context: &OpeningContext) -> Vec<Option<Heading
         // WooCommerce's "In stock?" is yes or no.
         if is_used(at) && !is_key || header[at].ends_with('?') {
             *meaning = Some(HeadingMeaning { field: None, weakness: 0, place: 0 });
+        } else if price_shop(context.system(), &header[at]).is_some() {
+            *meaning = Some(HeadingMeaning { field: Some("shop_price"), weakness: 0, place: 0 });
         } else if let Some(meaning) = meaning.as_mut().filter(|_| is_key && context.item_rows.is_some()) {
             // The items' own import has found the item of each row, so rivals among these are no question.
             meaning.weakness = if meaning.field == Some("option") { 0 } else { at };
@@ -89,7 +105,7 @@ fn propose(context: &OpeningContext, report: &mut ImportReport) -> Result<(), Va
     };
     let addresses = report.unknown_columns(|text| text.starts_with("http"));
     for (field, columns) in [("quantity", wholes), ("cost", fractions), ("picture", addresses)] {
-        if !rows.is_known_export && !columns.is_empty() {
+        if rows.system.is_none() && !columns.is_empty() {
             report.ask_about_missing(field, &columns);
         }
     }
@@ -137,6 +153,11 @@ impl StockColumns {
         };
         let rivals = of_shops("quantity");
         let mut leasts = of_shops("least");
+        let mut prices = of_shops("shop_price");
+        for column in &mut prices {
+            let heading = &columns.all[column.at].name;
+            column.shop = price_shop(context.system(), heading).unwrap_or_else(|| heading.clone());
+        }
         let quantities = one_for_each_shop(rivals, report);
         let columns = &report.columns;
         if let ([quantity], [least]) = (&quantities[..], &mut leasts[..]) {
@@ -151,6 +172,7 @@ impl StockColumns {
             place: columns.of("place").filter(|_| quantities.len() == 1),
             quantities,
             leasts,
+            prices,
             cost: columns.of("cost"),
             supplier: columns.of("supplier"),
             picture: columns.of("picture"),
@@ -170,7 +192,12 @@ impl StockColumns {
     }
 
     pub(super) fn title(&self, row: &Row) -> String {
-        let cells = [self.code, self.barcode, self.name].into_iter().flatten().map(|at| row.cell(at));
-        sheets::excerpt(&Vec::from_iter(cells.filter(|text| !text.is_empty())).join(" "))
+        let name = self.with_options(row, self.name).or_else(|| self.with_options(row, self.handle));
+        let keys = [self.code, self.barcode].into_iter().flatten().map(|at| row.cell(at));
+        let mut parts = Vec::from_iter(keys.chain(name.as_deref()).filter(|text| !text.is_empty()));
+        if parts.is_empty() {
+            parts.extend(row.cells().filter(|text| !text.is_empty()).take(2));
+        }
+        sheets::excerpt(&parts.join(" "))
     }
 }

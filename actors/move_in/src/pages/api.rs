@@ -3,11 +3,12 @@
 use actix_web::HttpRequest;
 use actix_web::web::{Path, Payload, Query};
 use domain::money::Money;
+use imports::rest::ImportQuery;
 use imports::{FileOptions, FlowError, ImportReport};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use web::forms::{FormData, lenient};
+use web::forms::lenient;
 use web::http_error::HttpError;
 use web::openapi::operation::OperationDoc;
 use web::routes::GuardedRoute;
@@ -160,13 +161,12 @@ async fn answer(page: MovePage, outcome: Result<(), FlowError>) -> JsonResult<Mo
     read(page).await
 }
 
-fn parameters(request: &HttpRequest) -> Result<FormData, HttpError> {
-    let query = Query::<FormData>::from_query(request.query_string());
-    query.map(Query::into_inner).map_err(|error| HttpError::bad_request(error.to_string()))
-}
-
-async fn add_file(page: MovePage, request: HttpRequest, body: Payload) -> JsonResult<MoveAnswer> {
-    let query = parameters(&request)?;
+async fn add_file(
+    page: MovePage,
+    ImportQuery(query): ImportQuery,
+    request: HttpRequest,
+    body: Payload,
+) -> JsonResult<MoveAnswer> {
     if let Some((unknown, _)) = query.iter().find(|(name, _)| name != "name") {
         return Err(HttpError::bad_request(format!("the parameter {} is unknown", sheets::excerpt(unknown))).into());
     }
@@ -185,8 +185,7 @@ struct FileChoice {
     part: String,
 }
 
-async fn choose(page: MovePage, id: Path<String>, request: HttpRequest) -> JsonResult<MoveAnswer> {
-    let query = parameters(&request)?;
+async fn choose(page: MovePage, id: Path<String>, ImportQuery(query): ImportQuery) -> JsonResult<MoveAnswer> {
     let FileChoice { kind, part } = lenient::read(&query);
     let is_known = kind.is_empty() || FileKind::OF_TABLES.iter().any(|known| known.name() == kind);
     if !is_known || !["", STOCK_PART].contains(&part.as_str()) {

@@ -58,18 +58,23 @@ impl ContentRow {
     fn of(page: &MovePage, file: &str, tally: &ContentTally) -> ContentRow {
         let is_by_value =
             tally.value.filter(|sums| tally.content != MovedContent::Customers && *sums != FileAndOurs::default());
-        let shown = |value: Option<domain::money::Money>, count| {
-            value.map_or_else(|| page.l10n.count(count), |it| page.amount(it))
+        let shown = |value: Option<domain::money::Money>, count| match value {
+            Some(value) => page.amount(value),
+            None if tally.content == MovedContent::Stock && count > 0 => counted(page, "move-quantities", count),
+            None => page.l10n.count(count),
         };
         let quantity = tally.quantity.filter(|quantity| quantity.is_positive());
         let quantity = quantity.map(|quantity| page.l10n.quantity(quantity, Unit::Piece));
         let with_quantity =
             |key| quantity.iter().map(|it| page.l10n.tr_with(key, [("count", it.into())])).collect::<String>();
+        let if_any = |key, count| if count > 0 { counted(page, key, count) } else { String::new() };
         let details = match tally.content {
-            MovedContent::Stock if tally.terms > 0 => {
-                dotted(&[&with_quantity("move-pieces"), &counted(page, "move-terms", tally.terms)])
-            }
-            MovedContent::Stock => with_quantity("move-pieces"),
+            MovedContent::Items => if_any("move-changed-items", tally.changed),
+            MovedContent::Stock => dotted(&[
+                &with_quantity("move-pieces"),
+                &if_any("move-terms", tally.terms),
+                &if_any("move-store-prices", tally.changed),
+            ]),
             MovedContent::Customers => {
                 let money = tally
                     .value
@@ -151,8 +156,9 @@ pub(super) fn rows(page: &MovePage, now: &MoveNow) -> Vec<ContentRow> {
     for file in &now.state.files {
         let parts = now.survey.iter().flat_map(|survey| &survey.parts).filter(|part| part.file == file.id);
         rows.extend(parts.map(|part| ContentRow::of_part(page, file, part)));
-        let has_something =
-            |tally: &&ContentTally| tally.count.in_file > 0 || tally.terms > 0 || file.kind != Some(FileKind::Items);
+        let has_something = |tally: &&ContentTally| {
+            tally.count.in_file + tally.terms + tally.changed > 0 || file.kind != Some(FileKind::Items)
+        };
         for tally in file.moved.iter().flat_map(|moved| &moved.tallies).filter(has_something) {
             let mut row = ContentRow::of(page, &file.name, tally);
             row.set_status(page.tr("move-is-in"), "is-good");

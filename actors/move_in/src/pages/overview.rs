@@ -74,10 +74,16 @@ impl OverviewTemplate<'_> {
         })
     }
 
+    /// It tells an older file from a newer one of the same name.
+    fn added_at(&self, file: &MoveFile) -> String {
+        self.page.l10n.moment(self.page.clock.local(file.added_ms).naive_local())
+    }
+
     fn subtitle(&self) -> String {
         self.page.tr(match (self.step == STEPS.len(), self.may_undo) {
             (true, true) => "move-about-done",
             (true, false) => "move-about-final",
+            (false, _) if self.state.files.iter().any(|file| file.moved.is_some()) => "move-about-more",
             (false, _) => "move-about",
         })
     }

@@ -1,11 +1,12 @@
 //! Words the proof: its figures, its causes, one receipt beside ours, and the file of all that differ.
 
+use domain::ids::StoreId;
 use domain::money::Money;
 use domain::quantity::{Quantity, Unit};
 use domain::receipt::{PriceVat, VatRounding};
 use domain::vat::VatRate;
 use web::address::with_query;
-use web::components::{KeyFigure, PageLink};
+use web::components::{KeyFigure, PageLink, dotted};
 use web::http_error::HttpResult;
 use web::page_layout::redirect;
 use web::report::{ReportBuilder, export};
@@ -70,11 +71,13 @@ struct CauseWords {
     name: &'static str,
     icon: &'static str,
     args: Vec<(&'static str, String)>,
+    /// The cause holds only in the store with this name.
+    store: Option<String>,
 }
 
 impl CauseWords {
     fn of(page: &MovePage, kind: &CauseKind) -> CauseWords {
-        let words = |name, icon, args| CauseWords { name, icon, args };
+        let words = |name, icon, args| CauseWords { name, icon, args, store: None };
         let rates = |name: &str, ours: VatRate, old: VatRate| {
             vec![("name", name.to_owned()), ("ours", percent(page, ours)), ("old", percent(page, old))]
         };
@@ -82,14 +85,18 @@ impl CauseWords {
             CauseKind::TaxInPrices(PriceVat::Added) => words("tax-added", "percent", Vec::new()),
             CauseKind::TaxInPrices(PriceVat::Included) => words("tax-included", "percent", Vec::new()),
             CauseKind::NoTaxAtAll => words("untaxed", "percent", Vec::new()),
-            CauseKind::ClassRate { name, ours, old, .. } => words("class", "percent", rates(name, *ours, *old)),
+            CauseKind::ClassRate { store, name, ours, old, .. } => {
+                words("class", "percent", rates(name, *ours, *old)).in_store(page, store.as_ref().map(StoreId::as_str))
+            }
             CauseKind::GroupTax { group, ours, old } => words("group", "percent", rates(group, *ours, old.rate)),
             CauseKind::ItemTax { ours, old } => words("item-tax", "percent", rates("", *ours, old.rate)),
-            CauseKind::Price { name, ours, old, .. } => words(
+            CauseKind::Price { name, store, ours, old, .. } => words(
                 "price",
                 "tag",
                 vec![("name", name.clone()), ("ours", page.amount(*ours)), ("old", page.amount(*old))],
-            ),
+            )
+            .in_store(page, store.as_deref()),
+            CauseKind::ManyStorePrices => words("store-prices", "tag", Vec::new()),
             CauseKind::ManyPrices => words("prices", "tag", Vec::new()),
             CauseKind::MissingItems => words("missing", "tag", Vec::new()),
             CauseKind::SoldByWeight => words("weighed", "tag", Vec::new()),
@@ -103,6 +110,15 @@ impl CauseWords {
             CauseKind::TaxFreeSales => words("tax-free", "receipt", Vec::new()),
             CauseKind::Other => words("other", "info", Vec::new()),
         }
+    }
+
+    fn in_store(self, page: &MovePage, store: Option<&str>) -> CauseWords {
+        CauseWords { store: store.map(|store| page.site.directory().store_name(store).to_owned()), ..self }
+    }
+
+    fn title(&self, page: &MovePage) -> String {
+        let title = self.text(page, "").unwrap_or_default();
+        self.store.as_ref().map_or(title.clone(), |store| format!("{store}: {title}"))
     }
 
     fn text(&self, page: &MovePage, ending: &str) -> Option<String> {
@@ -141,13 +157,15 @@ impl CauseView {
             CauseKind::Promotion { .. } | CauseKind::StandingDiscount { .. } => {
                 page.link("proof-to-promotions", "/promotions".to_owned())
             }
-            CauseKind::NoTaxAtAll => page.link("proof-to-taxes", "/settings/taxes".to_owned()),
+            CauseKind::NoTaxAtAll | CauseKind::GroupTax { .. } | CauseKind::ItemTax { .. } => {
+                page.link("proof-to-taxes", "/settings/taxes".to_owned())
+            }
             _ => None,
         };
         CauseView {
             key: cause.key(),
             icon: words.icon,
-            title: words.text(page, "").unwrap_or_default(),
+            title: words.title(page),
             note: sentences.join(" "),
             fix_label: words.text(page, "-fix").filter(|_| cause.fix.is_some()),
             elsewhere: elsewhere.map(|(label, href)| PageLink::new(label, href)),
@@ -193,7 +211,10 @@ impl ReceiptView {
             badge: page.l10n.tr_with(badge, [("sum", page.amount(difference.abs()).into())]),
             rows,
             total: row(page.tr("proof-total"), Some(receipt.old_total), Some(receipt.our_total)),
-            position: page.l10n.tr_with("proof-position", position),
+            position: dotted(&[
+                page.site.directory().store_name(&receipt.store),
+                &page.l10n.tr_with("proof-position", position),
+            ]),
             previous: at.checked_sub(1).map(|at| receipt_address(cause, at)),
             next: (at + 1 < cause.receipts.len()).then(|| receipt_address(cause, at + 1)),
         }
@@ -211,6 +232,9 @@ impl ProofView {
         let mut note = page.tr("proof-note");
         if proof.as_entered > 0 {
             note += &format!(" {}", counted(page, "proof-as-entered", proof.as_entered as u64));
+        }
+        if proof.unsold_items > 0 {
+            note += &format!(" {}", counted(page, "proof-unsold", proof.unsold_items as u64));
         }
         let difference = proof.our_total - proof.old_total;
         let shown = proof.causes.iter().find(|known| known.key() == cause).or(proof.causes.first());
@@ -248,7 +272,7 @@ pub(super) async fn download(page: MovePage) -> HttpResult {
     let proof = &survey.proof;
     let mut rows = Vec::new();
     for cause in &proof.causes {
-        let title = CauseWords::of(&page, &cause.kind).text(&page, "").unwrap_or_default();
+        let title = CauseWords::of(&page, &cause.kind).title(&page);
         rows.extend(cause.receipts.iter().map(|at| (title.clone(), &proof.differing[*at])));
     }
     let differing_lines = |receipt: &ComparedReceipt| {

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use domain::ids::StoreId;
 use domain::item::{CODE_CHARS_MAX, Item};
 use domain::money::{Money, Price};
 use domain::receipt::{PriceVat, VatRounding};
@@ -10,15 +11,12 @@ use domain::vat::VatRate;
 use rust_decimal::Decimal;
 use trade::past::{PastReceipt, TaxDetail};
 
-use super::ProofRules;
 use super::fixes::{ItemCorrection, ItemFix, ProofFix, TaxChange};
+use super::price_causes::PriceFindings;
 use super::ringing::{ChargedLine, RungLine, RungReceipt};
 use super::tax_causes::{self, ItemTax, TaxFindings};
+use super::{ProofRules, TaxSection};
 
-/// The price of an item is judged by so many of its latest lines.
-const LATEST_LINES: usize = 5;
-/// So many wrong prices are a cause each. More are listed together.
-const OWN_CAUSES_MAX: usize = 10;
 /// A discount on at least so many lines of an item, and on all of them, is no cashier's.
 const STANDING_LINES_MIN: usize = 5;
 
@@ -28,6 +26,8 @@ pub enum CauseKind {
     TaxInPrices(PriceVat),
     NoTaxAtAll,
     ClassRate {
+        /// Only this store has charged the other rate.
+        store: Option<StoreId>,
         class: TaxClassId,
         name: String,
         ours: VatRate,
@@ -45,10 +45,13 @@ pub enum CauseKind {
     Price {
         code: String,
         name: String,
+        /// Only this store has sold at the other price.
+        store: Option<String>,
         ours: Price,
         old: Price,
     },
     ManyPrices,
+    ManyStorePrices,
     MissingItems,
     SoldByWeight,
     NoDiscountsAllowed,
@@ -74,11 +77,10 @@ pub(super) struct CauseShare {
 }
 
 /// The keys of its maps are codes of items.
-#[derive(Default)]
-pub(super) struct Diagnosis {
+pub(super) struct Diagnosis<'a> {
     prices: PriceVat,
     other_prices: Option<PriceVat>,
-    old_prices: BTreeMap<String, Price>,
+    old_prices: &'a PriceFindings,
     standing_discounts: BTreeMap<String, Decimal>,
     weighed: BTreeSet<String>,
     discounted: BTreeSet<String>,
@@ -96,31 +98,12 @@ pub(super) struct ItemSales<'a> {
 fn other_prices(sold: &[ItemSales<'_>], own: PriceVat) -> Option<PriceVat> {
     let other = if own == PriceVat::Added { PriceVat::Included } else { PriceVat::Added };
     let taxed = sold.iter().flat_map(|sales| &sales.lines).filter(|line| !line.past.tax.is_zero());
-    let fitting = |prices| {
-        taxed.clone().filter(|line| line.priced_item().is_some_and(|it| line.has_price_of(it, prices))).count()
-    };
+    let fitting =
+        |prices| taxed.clone().filter(|line| line.priced_item().is_some() && line.has_our_price(prices)).count();
     (fitting(other) > 2 * fitting(own)).then_some(other)
 }
 
 impl ItemSales<'_> {
-    /// Returns the earlier till's price if the latest line lacks ours, and so do most of those before it.
-    fn other_price(&self, prices: PriceVat) -> Option<Price> {
-        let priced =
-            self.lines.iter().rev().filter(|line| line.priced_item().is_some() && !line.past.regular.is_zero());
-        let latest = Vec::from_iter(priced.take(LATEST_LINES));
-        let fitting = latest.iter().filter(|line| line.has_price_of(self.item, prices)).count();
-        if latest.first()?.has_price_of(self.item, prices) || fitting * 2 > latest.len() {
-            return None;
-        }
-        let times_seen = |price: &Price| latest.iter().filter(|line| line.unit_price(prices) == *price).count();
-        latest
-            .iter()
-            .rev()
-            .map(|line| line.unit_price(prices))
-            .filter(|price| *price != self.item.price)
-            .max_by_key(times_seen)
-    }
-
     fn standing_discount(&self, prices: PriceVat) -> Option<Decimal> {
         let percent = |line: &ChargedLine<'_>| {
             let kept = line.paid(prices).to_decimal().checked_div(line.regular(prices).to_decimal())?;
@@ -151,8 +134,12 @@ fn new_item(lines: &[ChargedLine<'_>], rules: &ProofRules<'_>) -> Option<ItemFix
     Some(ItemFix { code: format!("{code:.CODE_CHARS_MAX$}").trim().to_owned(), change })
 }
 
-impl Diagnosis {
-    pub(super) fn of(receipts: &[&PastReceipt], rules: &ProofRules<'_>) -> Diagnosis {
+impl<'a> Diagnosis<'a> {
+    pub(super) fn of(
+        receipts: &[&PastReceipt],
+        old_prices: &'a PriceFindings,
+        rules: &ProofRules<'_>,
+    ) -> Diagnosis<'a> {
         let prices = rules.taxes.price_vat;
         let mut by_code = BTreeMap::<&str, ItemSales<'_>>::new();
         let mut unknown = BTreeMap::<String, Vec<ChargedLine<'_>>>::new();
@@ -177,7 +164,7 @@ impl Diagnosis {
         Diagnosis {
             prices,
             other_prices: other_prices(&sold, prices),
-            old_prices: sold.iter().filter_map(|sales| Some((code(sales), sales.other_price(prices)?))).collect(),
+            old_prices,
             standing_discounts: sold.iter().filter_map(|it| Some((code(it), it.standing_discount(prices)?))).collect(),
             weighed: having(|line| line.is_fraction_of_piece()),
             discounted: having(|line| {
@@ -188,18 +175,12 @@ impl Diagnosis {
         }
     }
 
-    pub(super) fn has_wrong_price(&self, item: &Item) -> bool {
-        self.old_prices.contains_key(&item.code.0)
+    pub(super) fn has_wrong_price(&self, line: &ChargedLine<'_>) -> bool {
+        self.old_prices.cause(line).is_some()
     }
 
     pub(super) fn has_standing_discount(&self, item: &Item) -> bool {
         self.standing_discounts.contains_key(&item.code.0)
-    }
-
-    fn price_cause(&self, item: &Item) -> Option<CauseKind> {
-        let old = *self.old_prices.get(&item.code.0)?;
-        let own = || CauseKind::Price { code: item.code.0.clone(), name: item.name.clone(), ours: item.price, old };
-        Some(if self.old_prices.len() > OWN_CAUSES_MAX { CauseKind::ManyPrices } else { own() })
     }
 
     /// The first of them gets the line's difference.
@@ -213,7 +194,7 @@ impl Diagnosis {
                 .get(&item.code.0)
                 .map(|percent| CauseKind::StandingDiscount { percent: *percent });
             let is_barred = !item.discountable && !sold.past.discount.is_zero();
-            let price = self.price_cause(item).filter(|_| !sold.has_price_of(item, self.prices));
+            let price = self.old_prices.cause(&sold).filter(|_| !sold.has_our_price(self.prices));
             let promotion = line.promotion.clone().map(|name| CauseKind::Promotion { name });
             causes.extend(price.or(promotion).or(is_barred.then_some(CauseKind::NoDiscountsAllowed)).or(standing));
         }
@@ -265,7 +246,8 @@ impl Diagnosis {
     }
 
     pub(super) fn fix_for(&self, kind: &CauseKind, rules: &ProofRules<'_>) -> Option<ProofFix> {
-        let of_taxes = |change| ProofFix::Taxes { store: rules.store.clone(), change };
+        let store = if let TaxSection::Own(store) = &rules.section { Some(store.clone()) } else { None };
+        let of_taxes = |change| ProofFix::Taxes { store: store.clone(), change };
         let fix = |code: &String, change: ItemCorrection| ItemFix { code: code.clone(), change };
         let each = |codes: &BTreeSet<String>, change: ItemCorrection| {
             ProofFix::Items(codes.iter().map(|code| fix(code, change.clone())).collect())
@@ -273,20 +255,23 @@ impl Diagnosis {
         Some(match kind {
             CauseKind::TaxInPrices(prices) => of_taxes(TaxChange::Prices(*prices)),
             CauseKind::RoundingRule(rule) => of_taxes(TaxChange::Rounding(*rule)),
-            CauseKind::ClassRate { class, old, .. } => {
-                of_taxes(TaxChange::ClassRate { class: class.clone(), rate: *old })
+            CauseKind::ClassRate { store, class, old, .. } => ProofFix::Taxes {
+                store: store.clone(),
+                change: TaxChange::ClassRate { class: class.clone(), rate: *old },
+            },
+            // A bare rate holds in all stores, and only this one has charged it.
+            CauseKind::GroupTax { old, .. } | CauseKind::ItemTax { old, .. }
+                if old.class.is_none() && old.rate != VatRate::None && rules.section != TaxSection::Chain =>
+            {
+                return None;
             }
             CauseKind::GroupTax { old, .. } | CauseKind::ItemTax { old, .. } => {
                 each(&self.taxes.items_of(kind, rules), ItemCorrection::Tax(old.clone()))
             }
-            CauseKind::Price { code, old, .. } => ProofFix::Items(vec![fix(code, ItemCorrection::Price(*old))]),
-            CauseKind::ManyPrices => ProofFix::Items(
-                self.old_prices.iter().map(|(code, old)| fix(code, ItemCorrection::Price(*old))).collect(),
-            ),
             CauseKind::MissingItems => ProofFix::Items(self.missing.clone()),
             CauseKind::SoldByWeight => each(&self.weighed, ItemCorrection::Unit(rules.weight_unit)),
             CauseKind::NoDiscountsAllowed => each(&self.discounted, ItemCorrection::AllowDiscounts),
-            _ => return None,
+            _ => return self.old_prices.fix_for(kind),
         })
     }
 }
@@ -301,7 +286,7 @@ fn is_rounding(receipt: &RungReceipt<'_>) -> bool {
 /// Returns another rule of rounding if at least half of the receipts that differ only by cents would agree by it.
 pub(super) fn better_rounding<'a>(
     rung: &[RungReceipt<'a>],
-    diagnosis: &Diagnosis,
+    diagnosis: &Diagnosis<'_>,
     ring: impl Fn(VatRounding) -> Vec<RungReceipt<'a>>,
 ) -> Option<VatRounding> {
     let off_by_cents = |all: &[RungReceipt<'_>]| {

@@ -8,6 +8,8 @@ use domain::receipt::{PriceVat, VatRounding};
 use domain::tax::{Tax, TaxClass, TaxClassId};
 use domain::vat::VatRate;
 use messages::v1::settings::TaxRules;
+use program::items::StorePrices;
+use program::taxes::TaxSections;
 use serde::{Deserialize, Serialize};
 
 pub use super::tax_causes::ItemTax;
@@ -22,6 +24,7 @@ pub enum ProofFix {
         change: TaxChange,
     },
     Items(Vec<ItemFix>),
+    StorePrices(StorePrices),
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -125,11 +128,28 @@ impl ProofFix {
         codes
     }
 
-    pub fn apply_to_taxes(&self, of_store: Option<&StoreId>, rules: &mut TaxRules) {
-        if let ProofFix::Taxes { store, change } = self
-            && store.as_ref() == of_store
+    /// A store that lacks taxes of its own gets them, with only the class that is changed.
+    pub fn apply_to_taxes(&self, sections: &mut TaxSections) {
+        let ProofFix::Taxes { store, change } = self else { return };
+        let of_chain = sections.get(&None).cloned().unwrap_or_default();
+        let rules = sections.entry(store.clone()).or_insert(TaxRules { classes: Vec::new(), ..of_chain.clone() });
+        if let TaxChange::ClassRate { class, .. } = change
+            && rules.class(class).is_none()
         {
-            change.apply(rules);
+            rules.classes.extend(of_chain.class(class).cloned());
         }
+        change.apply(rules);
+    }
+
+    pub fn apply_to_prices(&self, prices: &mut StorePrices) {
+        if let ProofFix::StorePrices(fixed) = self {
+            add_prices(prices, fixed.clone());
+        }
+    }
+}
+
+pub(crate) fn add_prices(prices: &mut StorePrices, newer: StorePrices) {
+    for (store, of_store) in newer {
+        prices.entry(store).or_default().extend(of_store);
     }
 }

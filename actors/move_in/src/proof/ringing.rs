@@ -18,6 +18,8 @@ pub(super) struct ChargedLine<'a> {
     pub(super) receipt: &'a PastReceipt,
     pub(super) past: &'a PastLine,
     pub(super) item: Option<&'a Item>,
+    /// The item has it in the receipt's store.
+    pub(super) price: Price,
 }
 
 impl<'a> ChargedLine<'a> {
@@ -26,7 +28,17 @@ impl<'a> ChargedLine<'a> {
         rules: &ProofRules<'a>,
     ) -> impl Iterator<Item = ChargedLine<'a>> + use<'a> {
         let items = rules.items;
-        receipt.lines.iter().map(move |past| ChargedLine { receipt, past, item: items.sold_as(&past.code, &past.name) })
+        let own_prices = rules.prices.get(&receipt.store);
+        receipt.lines.iter().map(move |past| {
+            let item = items.sold_as(&past.code, &past.name);
+            let price =
+                item.map(|item| own_prices.and_then(|all| all.get(&item.code.0)).copied().unwrap_or(item.price));
+            ChargedLine { receipt, past, item, price: price.unwrap_or_default() }
+        })
+    }
+
+    pub(super) fn has_store_price(&self) -> bool {
+        self.item.is_some_and(|item| item.price != self.price)
     }
 
     pub(super) fn is_missing(&self) -> bool {
@@ -67,8 +79,9 @@ impl<'a> ChargedLine<'a> {
     }
 
     /// Tells whether the line was sold at the item's price. A file's rounding may hide one cent.
-    pub(super) fn has_price_of(&self, item: &Item, prices: PriceVat) -> bool {
-        let ours = line_amount(item.price, self.past.quantity);
+    pub(super) fn has_our_price(&self, prices: PriceVat) -> bool {
+        let Some(item) = self.item else { return false };
+        let ours = line_amount(self.price, self.past.quantity);
         let is_inexact = !self.past.quantity.is_whole() || self.is_converted(prices) && !self.past.discount.is_zero();
         let slack = if is_inexact { Money::smallest() } else { Money::ZERO };
         let with_tax = || ours + item.vat.added_to(ours);
@@ -108,15 +121,14 @@ pub(super) struct RungReceipt<'a> {
 impl<'a> RungReceipt<'a> {
     pub(super) fn of(
         past: &'a PastReceipt,
-        diagnosis: &Diagnosis,
+        diagnosis: &Diagnosis<'_>,
         rules: &ProofRules<'a>,
         rounding: VatRounding,
     ) -> RungReceipt<'a> {
         let prices = rules.taxes.price_vat;
         let at_regular_price = |sold: ChargedLine<'a>| {
-            let listed =
-                sold.priced_item().filter(|item| diagnosis.has_wrong_price(item) || sold.has_price_of(item, prices));
-            let amount = listed.map_or(sold.regular(prices), |item| line_amount(item.price, sold.past.quantity));
+            let listed = sold.priced_item().filter(|_| sold.has_our_price(prices) || diagnosis.has_wrong_price(&sold));
+            let amount = listed.map_or(sold.regular(prices), |_| line_amount(sold.price, sold.past.quantity));
             let is_as_entered = listed.is_none() && sold.priced_item().is_some();
             let zero = Money::ZERO;
             RungLine {
@@ -136,7 +148,7 @@ impl<'a> RungReceipt<'a> {
             let sold = line.sold;
             let is_by_hand = sold.item.is_none_or(|item| item.discountable && !diagnosis.has_standing_discount(item));
             if is_by_hand && !sold.past.discount.is_zero() {
-                let is_same_price = sold.priced_item().is_none_or(|item| !diagnosis.has_wrong_price(item));
+                let is_same_price = sold.priced_item().is_none() || !diagnosis.has_wrong_price(&sold);
                 let off = sold.regular(prices) - sold.paid(prices);
                 line.amount = if is_same_price { sold.paid(prices) } else { (line.amount - off).max(Money::ZERO) };
                 line.is_as_entered = true;
@@ -159,7 +171,7 @@ impl<'a> RungReceipt<'a> {
                 price: if line.is_as_entered || item.open_price.is_some() {
                     line.sold.unit_price(self.prices)
                 } else {
-                    item.price
+                    line.sold.price
                 },
                 regular: line.amount,
                 is_discountable: item.discountable && !line.is_as_entered,

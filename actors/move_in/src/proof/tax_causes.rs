@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use domain::item::Item;
 use domain::money::Money;
 use domain::receipt::{TaxableAmount, taxes_on};
 use domain::tax::{self, TaxClassId};
@@ -11,9 +12,9 @@ use rust_decimal::prelude::ToPrimitive;
 use serde::{Deserialize, Serialize};
 use trade::past::TaxDetail;
 
-use super::ProofRules;
 use super::causes::{CauseKind, ItemSales};
 use super::ringing::ChargedLine;
+use super::{ProofRules, TaxSection};
 
 /// A rate is tried as a multiple of each of these millionths, the roundest first.
 const RATE_STEPS: [u32; 8] = [10_000, 5_000, 2_500, 1_250, 1_000, 500, 250, 10];
@@ -37,6 +38,8 @@ impl ItemTax {
 #[derive(Default)]
 pub(super) struct TaxFindings {
     pub(super) by_item: BTreeMap<String, CauseKind>,
+    /// The taxes of these items are known.
+    judged: BTreeSet<String>,
 }
 
 fn is_near(tax: Money, line: &ChargedLine<'_>, roundings: usize) -> bool {
@@ -83,6 +86,27 @@ pub(super) fn charged_rate(lines: &[ChargedLine<'_>], rules: &ProofRules<'_>) ->
     of_class.or(candidates.iter().find(is_as_good).copied()).unwrap_or(rounded[0])
 }
 
+/// Returns the stores that have not charged our rate on the commonest kind of goods, if the stores differ in that.
+pub(super) fn odd_stores<'a>(lines: &[ChargedLine<'a>], rules: &ProofRules<'_>) -> BTreeSet<&'a str> {
+    let mut by_rate = BTreeMap::<VatRate, BTreeMap<&str, Vec<ChargedLine<'_>>>>::new();
+    for line in lines.iter().filter(|line| line.receipt.tax_detail == TaxDetail::OfLines && !line.past.tax.is_zero()) {
+        if let Some(item) = line.item {
+            let of_rate = by_rate.entry(item.rate_among(&rules.taxes.classes)).or_default();
+            of_rate.entry(&line.receipt.store).or_default().push(*line);
+        }
+    }
+    let commonest = by_rate.into_iter().max_by_key(|(_, stores)| stores.values().map(Vec::len).sum::<usize>());
+    let Some((ours, stores)) = commonest else { return BTreeSet::new() };
+    let all = Vec::from_iter(stores.values().flatten().copied());
+    let fits =
+        |rate, lines: &[ChargedLine<'_>]| lines.iter().filter(|line| fits_rate(rate, line)).count() * 2 > lines.len();
+    let common = charged_rate(&all, rules);
+    if stores.values().all(|lines| fits(common, lines)) {
+        return BTreeSet::new();
+    }
+    stores.into_iter().filter(|(_, lines)| !fits(ours, lines)).map(|(store, _)| store).collect()
+}
+
 /// The lines of one item whose own tax is known.
 struct TaxedSales<'a> {
     sales: &'a ItemSales<'a>,
@@ -97,12 +121,12 @@ impl TaxedSales<'_> {
     }
 }
 
-/// Returns the rate of all these items, if at least two are taxed wrongly and one rate explains nearly all.
-fn common_rate(items: &[&TaxedSales<'_>], rules: &ProofRules<'_>) -> Option<VatRate> {
+/// Returns the rate of all these items, if at least `wrong_min` are taxed wrongly and one rate explains nearly all.
+fn common_rate(items: &[&TaxedSales<'_>], wrong_min: usize, rules: &ProofRules<'_>) -> Option<VatRate> {
     let wrong = items.iter().filter(|item| item.is_wrong);
     let rate = charged_rate(&Vec::from_iter(wrong.clone().flat_map(|item| item.lines.iter().copied())), rules);
     let fitting = items.iter().filter(|item| item.mostly_fits(rate)).count();
-    (wrong.count() >= 2 && fitting * 10 >= items.len() * 8).then_some(rate)
+    (wrong.count() >= wrong_min && fitting * 10 >= items.len() * 8).then_some(rate)
 }
 
 impl TaxFindings {
@@ -116,7 +140,8 @@ impl TaxFindings {
             Some(TaxedSales { sales, lines, ours, is_wrong })
         };
         let all = Vec::from_iter(sold.iter().filter_map(judge));
-        let mut findings = TaxFindings::default();
+        let judged = all.iter().map(|item| item.sales.item.code.0.clone()).collect();
+        let mut findings = TaxFindings { judged, ..TaxFindings::default() };
         if all.iter().flat_map(|item| &item.lines).all(|line| line.past.tax.is_zero()) {
             let taxed = sold.iter().filter(|sales| sales.lines.iter().any(|line| !line.our_taxes(rules).is_empty()));
             let has_no_tax = sold.iter().flat_map(|sales| &sales.lines).all(|line| line.past.tax.is_zero());
@@ -126,13 +151,25 @@ impl TaxFindings {
             }
         }
 
+        let store = match &rules.section {
+            TaxSection::Chain => None,
+            TaxSection::Own(store) | TaxSection::Odd(store) => Some(store.clone()),
+        };
+        // One item shows a store's rate, since other stores have charged it otherwise.
+        let wrong_min = if store.is_some() { 1 } else { 2 };
         for class in &rules.taxes.classes {
             let items = Vec::from_iter(all.iter().filter(|it| it.sales.item.tax_class.as_ref() == Some(&class.id)));
             // If another class has that rate, the items are in the wrong class.
             let is_new = |rate: &VatRate| rate.millionths() > 0 && ItemTax::at(*rate, rules).class.is_none();
-            if let Some(old) = common_rate(&items, rules).filter(is_new).filter(|_| !class.has_conditions()) {
-                let cause =
-                    CauseKind::ClassRate { class: class.id.clone(), name: class.name.clone(), ours: class.rate(), old };
+            if let Some(old) = common_rate(&items, wrong_min, rules).filter(is_new).filter(|_| !class.has_conditions())
+            {
+                let cause = CauseKind::ClassRate {
+                    store: store.clone(),
+                    class: class.id.clone(),
+                    name: class.name.clone(),
+                    ours: class.rate(),
+                    old,
+                };
                 let odd = items.iter().filter(|it| it.is_wrong && !it.mostly_fits(old));
                 let odd = BTreeSet::from_iter(odd.map(|it| &it.sales.item.code));
                 let is_explained = |sales: &&ItemSales<'_>| {
@@ -151,7 +188,8 @@ impl TaxFindings {
             }
         }
         for ((group, ours), items) in groups {
-            let Some(old) = common_rate(&items, rules).filter(|old| items.iter().all(|it| it.mostly_fits(*old))) else {
+            let Some(old) = common_rate(&items, 2, rules).filter(|old| items.iter().all(|it| it.mostly_fits(*old)))
+            else {
                 continue;
             };
             let cause = CauseKind::GroupTax { group: group.clone(), ours, old: ItemTax::at(old, rules) };
@@ -167,17 +205,29 @@ impl TaxFindings {
         findings
     }
 
-    /// Returns the codes that a fix changes. A group's has the items that were not sold too.
+    /// Returns the codes that a fix changes. It takes unsold items along that are taxed alike: those of the group, the
+    /// other variants, and all with a bare rate that no receipt bears out.
     pub(super) fn items_of(&self, kind: &CauseKind, rules: &ProofRules<'_>) -> BTreeSet<String> {
         let sold = self.by_item.iter().filter(|(_, cause)| *cause == kind).map(|(code, _)| code.clone());
         let mut codes = BTreeSet::from_iter(sold);
-        if let CauseKind::GroupTax { group, ours, .. } = kind {
-            let is_alike = |item: &&domain::item::Item| {
-                item.group.as_ref() == Some(group)
-                    && item.rate_among(&rules.taxes.classes).millionths() == ours.millionths()
-            };
-            codes.extend(rules.items.all().iter().filter(is_alike).map(|item| item.code.0.clone()));
-        }
+        let (CauseKind::GroupTax { ours, .. } | CauseKind::ItemTax { ours, .. }) = kind else { return codes };
+        let has_our_rate = |item: &&Item| item.rate_among(&rules.taxes.classes).millionths() == ours.millionths();
+        let judged = self.judged.iter().filter_map(|code| rules.items.get(code));
+        let mut bare = judged.filter(|item| item.tax_class.is_none()).filter(has_our_rate).peekable();
+        let old_rate = |cause: &CauseKind| match cause {
+            CauseKind::GroupTax { old, .. } | CauseKind::ItemTax { old, .. } => Some(old.rate),
+            _ => None,
+        };
+        let is_bare_wrong = bare.peek().is_some()
+            && bare.all(|item| self.by_item.get(&item.code.0).and_then(old_rate) == old_rate(kind));
+        let products = BTreeSet::from_iter(codes.iter().filter_map(|code| rules.items.get(code)?.variant_of.clone()));
+        let is_alike = |item: &&Item| {
+            let is_of_group = matches!(kind, CauseKind::GroupTax { group, .. } if item.group.as_ref() == Some(group));
+            let is_related = item.variant_of.as_ref().is_some_and(|product| products.contains(product))
+                || is_bare_wrong && item.tax_class.is_none() && !item.gift_card;
+            is_of_group || is_related && !self.judged.contains(&item.code.0)
+        };
+        codes.extend(rules.items.all().iter().filter(has_our_rate).filter(is_alike).map(|item| item.code.0.clone()));
         codes
     }
 }

@@ -5,7 +5,7 @@ use domain::item::AMOUNT_CODE_PREFIX;
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::rounding::to_money;
-use imports::{heading_key, matches_pattern};
+use imports::{heading_key, matches_pattern, names_gift_card};
 use rust_decimal::Decimal;
 use trade::past::{PastLine, PastLineKind, PastReceipt, TaxDetail};
 
@@ -14,9 +14,6 @@ use super::rows::{RawLine, RawReceipt, RowAmounts, RowMeaning};
 use super::scan::FileHabits;
 
 const DISCOUNT_LINES: &str = "*discount*|*coupon*|*скидк*|*знижк*|*descuento*|remise*|rabatt*";
-/// A line has one of these as its code or name, perhaps with an amount after it.
-const GIFT_CARD_LINES: &str = "gift card|egift card|gift certificate|gift voucher|vend-internal-gift-card|\
-                               подарочная карта|подарочный сертификат|подарункова картка|подарунковий сертифікат";
 const AMOUNT_LINES: &str = "custom amount*|custom sale|custom item|importe personalizado|montant personnalisé";
 
 pub(super) struct SettledReceipt {
@@ -165,12 +162,7 @@ fn spread_discount_lines(lines: &mut Vec<PastLine>, is_tax_in_prices: bool) {
 }
 
 fn is_gift_card(line: &PastLine) -> bool {
-    let is_named = |text: &str| {
-        // This passes over most lines quickly.
-        let may_be = !text.is_ascii() || text.as_bytes().windows(4).any(|part| part.eq_ignore_ascii_case(b"gift"));
-        may_be && matches_pattern(heading_key(text).trim_end_matches(char::is_numeric), GIFT_CARD_LINES)
-    };
-    line.tax.is_zero() && (is_named(&line.code) || is_named(&line.name))
+    line.tax.is_zero() && (names_gift_card(&line.code) || names_gift_card(&line.name))
 }
 
 /// Tells by the stated total whether the prices have the tax in them. Returns `None` if it cannot.

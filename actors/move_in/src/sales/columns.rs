@@ -1,13 +1,15 @@
 //! Decides which column of a list of sales holds what, and which till has written it.
 
+use domain::receipt::PriceVat;
 use domain::validation::ValidationError;
 use domain::{require, validation_error};
 use imports::{HeadingMeaning, Headings, ImportReport, ImportTable};
+use rust_decimal::Decimal;
 use sheets::cell::{self, DateOrder};
 use sheets::{Row, key};
 
-use super::SalesContext;
 use super::rows::{SaleAmount, split_moment};
+use super::{SALES, SalesContext};
 
 pub(super) const SHOPIFY: &str = "Shopify";
 pub(super) const SQUARE: &str = "Square";
@@ -119,6 +121,34 @@ fn find_total_named_gross(table: &ImportTable, report: &mut ImportReport) {
     }
 }
 
+/// An "Amount" beside a tax may be without that tax, and so may a total that is just the price times the quantity.
+/// As the amount after discount, it makes the scan ask.
+fn doubt_total_beside_tax(table: &ImportTable, context: &SalesContext, report: &mut ImportReport) {
+    let columns = &report.columns;
+    let Some(total) = columns.of("total").filter(|at| !columns.all[*at].is_chosen) else { return };
+    if report.system.is_some() || columns.has("net") || !columns.has("tax") && !columns.has("tax_rate") {
+        return;
+    }
+    let figure = |row: &Row, field| cell::figure(text_at(row, columns.of(field)), table.sheet.decimals()).ok();
+    let is_listed = |row: &Row| {
+        figure(row, "tax").or(figure(row, "tax_rate")).filter(|tax| !tax.is_zero())?;
+        let quantity = figure(row, "quantity").unwrap_or(Decimal::ONE);
+        let listed = figure(row, "gross").or_else(|| figure(row, "price")?.checked_mul(quantity))?;
+        Some(figure(row, "total")? <= listed)
+    };
+    let verdicts = Vec::from_iter(table.first_rows.iter().filter_map(is_listed));
+    let is_vague = SALES.headings().meaning(&columns.all[total].name).is_some_and(|meaning| meaning.weakness > 0);
+    let is_doubtful = if verdicts.is_empty() {
+        is_vague
+    } else {
+        verdicts.iter().filter(|is_listed| **is_listed).count() * 2 > verdicts.len()
+            && (is_vague || context.prices == PriceVat::Added)
+    };
+    if is_doubtful {
+        report.columns.all[total].field = Some("net");
+    }
+}
+
 impl SalesColumns {
     pub(super) fn settle(
         table: &ImportTable,
@@ -140,7 +170,7 @@ impl SalesColumns {
         // In a list of whole receipts, a description sums all their items up.
         let is_of_lines = ["quantity", "price", "line_type"].iter().any(|field| report.columns.has(field));
         if let Some(at) = report.columns.of("name").filter(|at| !is_of_lines && !report.columns.all[*at].is_chosen)
-            && super::SALES.headings().meaning(&header[at]).is_some_and(|meaning| meaning.weakness > 0)
+            && SALES.headings().meaning(&header[at]).is_some_and(|meaning| meaning.weakness > 0)
         {
             report.columns.all[at].field = None;
         }
@@ -148,6 +178,7 @@ impl SalesColumns {
             report.questions.retain(|question| question.key != "column:name");
         }
         find_total_named_gross(table, report);
+        doubt_total_beside_tax(table, context, report);
         propose(report)?;
         if is_of_lines && !report.columns.has("number") {
             report.warn("no-numbers", "", report.name.clone());

@@ -4,8 +4,8 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use domain::item::{AMOUNT_CODE_PREFIX, CODE_CHARS_MAX};
+use domain::tax::TaxClass;
 use domain::vat::VatRate;
-use messages::v1::settings::TaxRules;
 use trade::past::{PastLine, PastLineKind, PastSale};
 
 use super::OldSale;
@@ -19,13 +19,19 @@ const SPELLINGS_MAX: usize = 200_000;
 pub(crate) struct SaleNamer {
     pub(crate) items: Arc<ItemLookup>,
     pub(crate) customers: Arc<CustomerClues>,
-    /// If these rules are given, each line gets the tax that its item's rate has in it.
-    pub(crate) own_rates: Option<TaxRules>,
+    /// If they are given, each line gets the tax that its item's rate has in it.
+    pub(crate) own_rates: Option<OwnRates>,
     pub(crate) without_item: String,
     /// It has what was found for a line's code and name.
     pub(crate) spellings: HashMap<[String; 2], NamedItem>,
     /// It has the first spelling of each code that no item has, by that code in capitals.
     pub(crate) unknown_codes: HashMap<String, String>,
+}
+
+pub(crate) struct OwnRates {
+    pub(crate) classes: Vec<TaxClass>,
+    /// It is for goods that are none of our items.
+    pub(crate) usual: VatRate,
 }
 
 #[derive(Clone)]
@@ -36,13 +42,13 @@ pub(crate) struct NamedItem {
 
 impl SaleNamer {
     fn find(&mut self, line: &PastLine) -> NamedItem {
-        let classes = self.own_rates.as_ref().map_or(&[][..], |rules| &rules.classes);
+        let classes = self.own_rates.as_ref().map_or(&[][..], |rates| &rates.classes);
         if let Some(item) = self.items.sold_as(&line.code, &line.name).filter(|_| line.code != AMOUNT_CODE_PREFIX) {
             return NamedItem { code: item.code.0.clone(), rate: item.rate_among(classes) };
         }
         let own_code = [&line.code, &line.name].into_iter().find(|text| !text.is_empty());
         let own_code = format!("{:.CODE_CHARS_MAX$}", own_code.map_or(AMOUNT_CODE_PREFIX, String::as_str));
-        let rate = self.own_rates.as_ref().map_or(VatRate::None, |rules| self.items.usual_rate(rules));
+        let rate = self.own_rates.as_ref().map_or(VatRate::None, |rates| rates.usual);
         NamedItem { code: self.unknown_codes.entry(own_code.to_uppercase()).or_insert(own_code).clone(), rate }
     }
 

@@ -5,6 +5,7 @@ use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 use chrono::{Datelike, NaiveDate, NaiveDateTime, NaiveTime};
 use domain::hours::read_time;
+use domain::rounding::to_money;
 use domain::validation::ValidationError;
 use domain::{require, validation_error};
 use imports::ImportReport;
@@ -172,6 +173,8 @@ pub(super) struct ReceiptGrouper<'a> {
     waiting_lines: usize,
     /// It counts the receipts without a number at each moment.
     unnumbered: HashMap<NaiveDateTime, u32>,
+    /// It adds each column up as a spreadsheet would, whatever its rows mean.
+    column_sums: RowAmounts,
 }
 
 fn short_text(text: &str) -> String {
@@ -199,6 +202,7 @@ impl<'a> ReceiptGrouper<'a> {
             waiting: HashMap::new(),
             waiting_lines: 0,
             unnumbered: HashMap::new(),
+            column_sums: RowAmounts::default(),
         }
     }
 
@@ -242,6 +246,16 @@ impl<'a> ReceiptGrouper<'a> {
         self.waiting_lines += receipt.lines.len();
         self.waiting.insert(key, receipt);
         None
+    }
+
+    /// Lets a person check our reading against the sums that a spreadsheet shows.
+    pub(super) fn note_column_sums(&self, report: &mut ImportReport) {
+        for amount in SaleAmount::ALL.into_iter().filter(|amount| *amount != SaleAmount::Price) {
+            let sum = self.column_sums.get(amount).filter(|sum| !sum.is_zero());
+            if let Some((at, sum)) = self.columns.of(amount).zip(sum) {
+                report.note("column-sums", "", format!("{}: {}", report.columns.all[at].name, to_money(sum)));
+            }
+        }
     }
 
     fn read_head(&mut self, row: &Row, receipt: &mut RawReceipt) -> Result<(), ValidationError> {
@@ -327,7 +341,7 @@ impl<'a> ReceiptGrouper<'a> {
         Ok(self.figure(row, column, field, 100)?.map(as_fraction))
     }
 
-    fn read_row(&self, row: &Row, is_first: bool, receipt: &mut RawReceipt) -> Result<(), ValidationError> {
+    fn read_row(&mut self, row: &Row, is_first: bool, receipt: &mut RawReceipt) -> Result<(), ValidationError> {
         let columns = self.columns;
         row.check_width()?;
         let line_type = columns.line_type.map(|at| sheets::key(row.cell(at)));
@@ -338,6 +352,9 @@ impl<'a> ReceiptGrouper<'a> {
         let mut amounts = RowAmounts::default();
         for amount in SaleAmount::ALL {
             let figure = self.figure(row, columns.of(amount), amount.field(), AMOUNT_MAX)?;
+            if let Some(figure) = figure.filter(|_| is_head || line_type.is_none()) {
+                *self.column_sums.0[amount as usize].get_or_insert_default() += figure;
+            }
             if !is_head && !self.habits.is_of_receipt(amount) {
                 amounts.0[amount as usize] = figure;
             } else if is_first {

@@ -1,5 +1,8 @@
 //! The habits of other tills' files, the questions that unknown ones raise, and files that are refused.
 
+use reqwest::Method;
+use serde_json::{Value, json};
+
 use super::{MovingShop, PAGE, zipped};
 
 const SHOPIFY: &str = "Name,Email,Financial Status,Currency,Subtotal,Shipping,Taxes,Total,Discount Amount,Created at,\
@@ -160,5 +163,52 @@ async fn a_workbook_keeps_the_times_of_its_sales() {
     shop.upload("sales.xlsx", book.save_to_buffer().unwrap()).await.unwrap();
     shop.press(&[("do", "move")]).await;
     assert_eq!(shop.report("sales?by=hour", &["hour", "sales"]).await, ["09 7.00", "18 5.00"]);
+    shop.close().await;
+}
+
+#[actix::test]
+async fn what_the_old_till_does_not_sell_or_tax_is_not_sold_or_taxed_here() {
+    let shop = MovingShop::open().await;
+    let loyverse = "Handle,SKU,Name,Track stock,Available for sale [Main St],Price [Main St],Available for sale [Harbour]\n\
+                    flour,L1,Flour,N,N,1.00,N\nbun,L2,Bun,N,N,2.00,Y\n";
+    let shopify = "Handle,Title,Option1 Value,Variant SKU,Variant Price,Status\n\
+                   hat,Hat,S,S1,9.00,draft\nhat,,L,S2,9.00,\ncap,Cap,S,S3,5.00,active\n";
+    let vend = "handle,sku,name,retail_price,outlet_tax_Web,outlet_tax_Shop\n\
+                pen,V1,Pen,1.00,No Tax,City Tax\nink,V2,Ink,2.00,Default Tax,No Sales Tax\n";
+    for (name, file) in [("loyverse.csv", loyverse), ("shopify.csv", shopify), ("vend.csv", vend)] {
+        shop.upload(name, file).await.unwrap();
+    }
+    shop.answer("outlet_tax_Shop", "column:vat=#6").await;
+    shop.press(&[("do", "move")]).await;
+    let mut found = Vec::new();
+    for code in ["L1", "L2", "S1", "S2", "S3", "V1", "V2"] {
+        let item = shop.item(code).await;
+        let offer = if item["not_for_sale"] == true { "hidden" } else { "sold" };
+        found.push(format!("{offer} {}", item["tax_class"].as_str().unwrap()));
+    }
+    let expected = "hidden taxed, sold taxed, hidden taxed, hidden taxed, sold taxed, sold taxed, sold food";
+    assert_eq!(found.join(", "), expected);
+    shop.close().await;
+}
+
+#[actix::test]
+async fn squares_amounts_without_gst_prove_shelf_prices_with_it() {
+    let shop = MovingShop::open().await;
+    let classes = json!([{ "id": "gst", "name": "GST", "taxes": [{ "name": "GST", "rate": "10" }] }]);
+    shop.put("till-settings/tax", json!({ "price_vat": "included", "classes": classes })).await;
+    let items = "Token,Item Name,SKU,Price,Tax - GST (10%)\nT1,Latte,L,4.50,Y\nT2,Pie,P,6.95,Y\n";
+    shop.upload("items.csv", items).await.unwrap();
+    let sales = "Date,Time,Item,Qty,SKU,Gross Sales,Discounts,Net Sales,Tax,Transaction ID,Event Type,Location
+2026-05-01,08:00:00,Latte,3.0,L,$12.27,$0.00,$12.27,$1.23,A1,Payment,Harbour
+2026-05-01,08:00:00,Pie,1.0,P,$6.32,$0.00,$6.32,$0.63,A1,Payment,Harbour
+2026-05-01,09:00:00,Pie,2.0,P,$12.64,-$1.27,$11.37,$1.14,A2,Payment,Harbour
+";
+    shop.upload("sales.csv", sales).await.unwrap();
+    shop.html(PAGE).await;
+    let state = shop.office.json(Method::GET, "/api/v1/move-in", Value::Null).await.1;
+    assert_eq!([&state["proof"]["receipts"], &state["proof"]["differing"]], [2, 0], "{state}");
+    let sales = &state["files"][1]["parts"][0];
+    assert_eq!(sales["tally"]["value"]["ours"], "32.96");
+    assert!(sales["import"]["notes"].to_string().contains("Net Sales: 29.96"), "{sales}");
     shop.close().await;
 }

@@ -2,6 +2,7 @@
 
 mod files;
 mod moving;
+mod newer_files;
 mod proof;
 
 use std::io::Write;
@@ -73,16 +74,9 @@ impl MovingShop {
         self.text(PAGE).await
     }
 
-    /// Returns the address of the first file's page that holds the move up.
-    async fn held_up(&self) -> String {
-        let page = self.html(PAGE).await;
-        let address = page.split_once("class=\"btn small primary\" href=\"").expect("something is asked").1;
-        address.split('"').next().unwrap().replace("&#38;", "&").replace("&amp;", "&")
-    }
-
     /// Gives an answer to the first file that asks, whose page must have `question`.
     async fn answer(&self, question: &str, answer: &str) {
-        let address = self.held_up().await;
+        let address = held_up(&self.html(PAGE).await);
         let page = self.text(&address).await;
         assert!(page.contains(question), "{question}: {page}");
         self.office.send(&address, &[("do", "check"), ("answer", answer)]).await.unwrap();
@@ -103,6 +97,12 @@ impl MovingShop {
     async fn close(self) {
         self.office.node.shutdown().await;
     }
+}
+
+/// Returns the address of the first file's page that holds the move up.
+fn held_up(page: &str) -> String {
+    let address = page.split_once("class=\"btn small primary\" href=\"").expect("something is asked").1;
+    address.split('"').next().unwrap().replace("&#38;", "&").replace("&amp;", "&")
 }
 
 fn zipped(files: &[(&str, &[u8])]) -> Vec<u8> {

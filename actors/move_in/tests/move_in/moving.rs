@@ -12,7 +12,7 @@ use sandbox::shop::Shop;
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
-use super::{MovingShop, PAGE, picture, zipped};
+use super::{MovingShop, PAGE, held_up, picture, zipped};
 
 const ITEMS: &str =
     "Token,Item Name,Variation Name,SKU,Reporting Category,Price,Archived,Default Unit Cost,Default Vendor Name,\
@@ -42,15 +42,15 @@ const TRANSACTIONS: &str =
 ";
 
 impl MovingShop {
-    async fn sales(&self, by: &str) -> Vec<String> {
+    pub(super) async fn sales(&self, by: &str) -> Vec<String> {
         self.report(&format!("sales?by={by}"), &[by, "sales", "returns", "vat"]).await
     }
 
-    async fn item(&self, code: &str) -> Value {
+    pub(super) async fn item(&self, code: &str) -> Value {
         self.office.json(Method::GET, &format!("/api/v1/items/{code}"), Value::Null).await.1
     }
 
-    async fn stock(&self, store: &str) -> String {
+    pub(super) async fn stock(&self, store: &str) -> String {
         let codes = ["CAN-L", "CAN-S", "HON"].map(str::to_owned);
         let levels = stock::on_hand(&self.office.node.database().reader, store, &codes).await.unwrap();
         let stocked = levels.iter().filter(|(_, quantity)| !quantity.is_zero());
@@ -96,7 +96,11 @@ async fn a_shop_sees_the_proof_fixes_it_moves_in_once_and_takes_it_all_back() {
     assert_eq!(shop.item("HON").await["name"], Value::Null, "nothing is saved yet");
 
     let page = shop.press(&[("do", "move")]).await;
-    assert!(page.contains("You have moved in") && page.contains("could not be taken: 1. hon.JPG"), "{page}");
+    assert!(
+        page.contains("You have moved in")
+            && page.contains("could not be taken: 2. stranger.jpg (no item has this code, barcode or name); hon.JPG"),
+        "{page}"
+    );
     assert_eq!(shop.item("HON").await["tax_class"], "food");
     assert_eq!([shop.stock("S1").await, shop.stock("S2").await], ["CAN-L 7, CAN-S 12, HON 10", "CAN-S 2"]);
     assert!(shop.text("/stock/suppliers").await.contains("Wax"));
@@ -106,7 +110,7 @@ async fn a_shop_sees_the_proof_fixes_it_moves_in_once_and_takes_it_all_back() {
     assert_eq!(shop.sales("hour").await, ["09 0.00 8.80 -0.80", "10 23.60 0.00 1.60", "15 11.00 0.00 1.00"]);
     assert_eq!(shop.report("sales?by=vat", &["vat"]).await, [""; 0], "the history is in no tax return");
     let customer = shop.text("/accounts/1").await;
-    assert!(customer.contains("Ann Lee") && customer.contains("Candle, Small, Honey"), "{customer}");
+    assert!(customer.contains("Ann Lee") && customer.contains("2 × Candle, Small $17.60, Honey $6.00"), "{customer}");
 
     shop.upload("later.csv", ITEMS.replace(",12,,4,", ",11,,4,").replace("Food,6.00", "Food,6.50")).await.unwrap();
     shop.upload("transactions.csv", TRANSACTIONS).await.unwrap();
@@ -148,7 +152,7 @@ async fn a_move_that_a_restart_interrupts_goes_on_and_doubles_nothing() {
 }
 
 #[test]
-fn after_the_first_sale_nothing_is_undone_and_a_later_file_leaves_the_stock_alone() {
+fn after_the_first_sale_nothing_is_undone_and_the_owner_says_whether_a_file_is_newer() {
     in_system(async {
         let mut shop = Shop::empty(async |options| options.has_fiscal_devices = false).await;
         let opening = r#"{"do":"operator","store":"S1","till":1,"at":"2026-06-01T08:00:00","number":"1","name":"Maya","pin":"1111","role":"cashier"}
@@ -156,26 +160,39 @@ fn after_the_first_sale_nothing_is_undone_and_a_later_file_leaves_the_stock_alon
 {"do":"settle"}"#;
         shop.run(opening).await;
         let owner = shop.visitor("admin").await;
-        let move_in = async |file: &'static str| {
+        let move_in = async |file: &'static str, is_newer: &str| {
             owner.ask(Method::POST, "/move-in/files?name=items.csv").body(file).send().await.unwrap();
+            if !is_newer.is_empty() {
+                let asked = async || {
+                    Some(owner.page(PAGE).await).filter(|page| page.contains("has already sold")).ok_or(String::new())
+                };
+                let answer = format!("recount:S1={is_newer}");
+                owner
+                    .submit(&held_up(&until_ok("a question", asked).await), &[("do", "check"), ("answer", &answer)])
+                    .await;
+            }
             owner.submit(PAGE, &[("do", "move")]).await;
             let ended = async || {
-                Some(owner.page(PAGE).await).filter(|page| page.contains("You have moved in")).ok_or(String::new())
+                Some(owner.page(PAGE).await).filter(|page| page.contains("What has moved in")).ok_or(String::new())
             };
             until_ok("the move has ended", ended).await
         };
-        assert!(move_in("SKU,Name,Price,Stock\nTEA,Tea,2.00,10\n").await.contains("Undo the move"));
+        assert!(move_in("SKU,Name,Price,Stock\nTEA,Tea,2.00,10\n", "").await.contains("Undo the move"));
         shop.run("{\"do\":\"settle\"}\n{\"do\":\"sell\",\"code\":\"TEA\"}\n{\"do\":\"pay\",\"tender\":\"cash\",\"amount\":\"2.00\"}\n{\"do\":\"settle\"}").await;
         assert!(owner.post(PAGE, &[("do", "undo")]).await.unwrap_err().contains("only until the first sale"));
 
-        move_in("SKU,Name,Price,Stock\nTEA,Tea,2.00,50\nJAM,Jam,3.00,4\n").await;
+        move_in("SKU,Name,Price,Stock\nTEA,Tea,2.00,50\nJAM,Jam,3.00,4\n", "no").await;
         let database = shop.chain().hq().unwrap().database().clone();
-        let levels = async || {
+        let levels = async |expected: [&str; 2]| {
             let found = stock::on_hand(&database.reader, "S1", &["JAM".to_owned(), "TEA".to_owned()]).await.unwrap();
             let quantities = Vec::from_iter(found.values().map(ToString::to_string));
-            if quantities == ["4", "9"] { Ok(()) } else { Err(format!("{found:?}")) }
+            if quantities == expected { Ok(()) } else { Err(format!("{found:?}")) }
         };
-        until_ok("the sale has left the stock", levels).await;
+        until_ok("the sale has left the stock", async || levels(["4", "9"]).await).await;
+        move_in("SKU,Name,Price,Stock\nTEA,Tea,2.00,3\n", "yes").await;
+        until_ok("the stock is replaced", async || levels(["4", "3"]).await).await;
+        owner.submit(PAGE, &[("do", "undo")]).await;
+        until_ok("the first move's stock is back", async || levels(["0", "9"]).await).await;
         shop.close().await;
     });
 }
@@ -260,22 +277,26 @@ async fn a_program_moves_in_by_rest() {
 }
 
 #[actix::test]
-async fn an_undo_also_takes_back_the_gift_cards_that_came_in_before_a_restart() {
+async fn an_undo_also_takes_back_what_came_in_before_a_restart() {
     let shop = MovingShop::open().await;
-    let rows = String::from_iter((0..1_500).map(|number| format!("77830000{number:08},10.00\n")));
-    shop.upload("cards.csv", format!("Gift card number,Balance\n{rows}")).await.unwrap();
+    let known = shop.office.as_admin(Method::POST, "/api/accounts/import").body("name,email\nAnn,ann@example.com\n");
+    assert_eq!(known.send().await.unwrap().status(), StatusCode::OK);
+    let rows = String::from_iter((0..1_500).map(|number| format!(",,77830000{number:08},10.00\n")));
+    let file = format!("Name,Email,Gift card number,Balance\nAnn Renamed,ann@example.com,,\n{rows}");
+    shop.upload("cards.csv", file).await.unwrap();
     shop.html(PAGE).await;
     shop.office.send(PAGE, &[("do", "move")]).await.unwrap();
-    let has_first = async |shop: &MovingShop| shop.office.get("/accounts/1").await.1.contains("Gift card import");
+    let has_first = async |shop: &MovingShop| shop.office.get("/accounts/2").await.1.contains("Gift card import");
     until_ok("the first cards are in", async || has_first(&shop).await.then_some(()).ok_or(String::new())).await;
     let Office { node, folder, .. } = shop.office;
     node.shutdown().await;
 
     let shop = MovingShop { office: Office::open_in(folder).await };
     assert!(shop.text(PAGE).await.contains("You have moved in"));
-    assert!(has_first(&shop).await);
+    assert!(has_first(&shop).await && shop.text("/accounts/1").await.contains("Ann Renamed"));
     assert!(shop.press(&[("do", "undo")]).await.contains("The move was undone."));
-    for card in ["/accounts/1", "/accounts/1500"] {
+    assert!(shop.text("/accounts/1").await.contains("Ann Edit details"));
+    for card in ["/accounts/2", "/accounts/1501"] {
         let page = shop.text(card).await;
         assert!(page.contains("Gift $0.00") && page.contains("closed"), "{page}");
     }

@@ -10,7 +10,9 @@ use domain::quantity::{Quantity, Unit};
 use domain::receipt::{PriceVat, VatRounding};
 use messages::v1::settings::TaxRules;
 use move_in::ItemLookup;
-use move_in::proof::{CauseKind, Proof, ProofRules};
+use move_in::proof::{CauseKind, ChainRules, Proof};
+use program::items::StorePrices;
+use program::taxes::TaxSections;
 use serde_json::{Value, json};
 use trade::past::{PastLine, PastLineKind, PastReceipt, TaxDetail};
 
@@ -83,6 +85,9 @@ fn old_receipts() -> Vec<PastReceipt> {
 struct Setup {
     items: BTreeMap<&'static str, Item>,
     taxes: TaxRules,
+    store_taxes: TaxSections,
+    prices: StorePrices,
+    receipts: Vec<PastReceipt>,
     vase_percent: Option<&'static str>,
 }
 
@@ -101,7 +106,14 @@ impl Setup {
             class("food", json!([])),
         ];
         let taxes = serde_json::from_value(json!({ "price_vat": "added", "classes": classes })).unwrap();
-        Setup { items: GOODS.iter().map(item).collect(), taxes, vase_percent: Some("20") }
+        Setup {
+            items: GOODS.iter().map(item).collect(),
+            taxes,
+            store_taxes: BTreeMap::new(),
+            prices: BTreeMap::new(),
+            receipts: old_receipts(),
+            vase_percent: Some("20"),
+        }
     }
 
     fn item(&mut self, code: &str) -> &mut Item {
@@ -125,11 +137,28 @@ impl Setup {
                 .unwrap()
         };
         let promotions = BTreeMap::from([("S1".to_owned(), Vec::from_iter(self.vase_percent.map(promotion)))]);
-        let rules =
-            ProofRules { items, taxes: &self.taxes, store: None, promotions: &promotions, weight_unit: Unit::Pound };
-        let mut proof = Proof::default();
-        proof.add(&Vec::from_iter(old_receipts().iter()), &rules);
-        proof
+        let rules = ChainRules {
+            items,
+            taxes: &self.sections(),
+            prices: &self.prices,
+            promotions: &promotions,
+            weight_unit: Unit::Pound,
+        };
+        Proof::of(&Vec::from_iter(&self.receipts), &rules)
+    }
+
+    fn sections(&self) -> TaxSections {
+        self.store_taxes.clone().into_iter().chain([(None, self.taxes.clone())]).collect()
+    }
+
+    /// Moves every third receipt to a second store, whose till has rung its lines up as `ring` says.
+    fn open_second_store(&mut self, ring: fn(&mut PastLine)) {
+        self.vase_percent = None;
+        self.receipts.retain(|receipt| receipt.lines.iter().all(|line| line.code != "VASE"));
+        for receipt in self.receipts.iter_mut().step_by(3) {
+            "S2".clone_into(&mut receipt.store);
+            receipt.lines.iter_mut().for_each(ring);
+        }
     }
 }
 
@@ -144,6 +173,8 @@ fn a_right_set_up_has_no_difference() {
 
 fn named(kind: &CauseKind) -> String {
     match kind {
+        CauseKind::ClassRate { store: Some(store), ours, old, .. } => format!("{store}: {ours} → {old}"),
+        CauseKind::Price { store: Some(store), code, old, .. } => format!("{store}: {code} {old}"),
         CauseKind::ClassRate { name, ours, old, .. } => format!("class {name} {ours} → {old}"),
         CauseKind::GroupTax { group, ours, old } => format!("group {group} {ours} → {}", old.rate),
         CauseKind::ItemTax { ours, old } => format!("items {ours} → {}", old.rate),
@@ -154,7 +185,20 @@ fn named(kind: &CauseKind) -> String {
 
 type Mistake = fn(&mut Setup);
 
-const MISTAKES: [(Mistake, &str); 12] = [
+fn tax_at_six_percent(line: &mut PastLine) {
+    let net = line.net();
+    line.tax = if line.tax.is_zero() { Money::ZERO } else { Money::from_minor((net.minor() * 6 + 50) / 100) };
+    line.total = net + line.tax;
+}
+
+fn sell_honey_for_eight(line: &mut PastLine) {
+    if line.code == "HONEY" {
+        line.regular = Money::from_minor(line.regular.minor() / 9 * 8);
+        line.total = line.regular;
+    }
+}
+
+const MISTAKES: [(Mistake, &str); 14] = [
     (|it| it.taxes.classes[0].taxes[0].rate = "8.5".parse().unwrap(), "class taxed 8.5 → 8.875"),
     (|it| it.put_in_class(&["FIG", "PINE"], "state"), "group Candles 4 → 8.875"),
     (|it| it.put_in_class(&["HONEY"], "taxed"), "items 8.875 → none"),
@@ -167,6 +211,8 @@ const MISTAKES: [(Mistake, &str); 12] = [
     (|it| it.vase_percent = None, "StandingDiscount { percent: 20 }"),
     (|it| it.taxes.vat_rounding = VatRounding::Group, "RoundingRule(Line)"),
     (|it| it.taxes.price_vat = PriceVat::Included, "TaxInPrices(Added)"),
+    (|it| it.open_second_store(tax_at_six_percent), "S2: 8.875 → 6"),
+    (|it| it.open_second_store(sell_honey_for_eight), "S2: HONEY 8.00"),
 ];
 
 #[test]
@@ -186,7 +232,10 @@ fn each_planted_mistake_is_named_alone_and_its_fix_ends_the_difference() {
             continue;
         };
         fix.apply_to_items(&mut items);
-        fix.apply_to_taxes(None, &mut setup.taxes);
+        fix.apply_to_prices(&mut setup.prices);
+        setup.store_taxes = setup.sections();
+        fix.apply_to_taxes(&mut setup.store_taxes);
+        setup.taxes = setup.store_taxes.remove(&None).unwrap();
         assert_eq!(setup.prove(&items).differing.len(), 0, "{expected}");
     }
 }
@@ -201,4 +250,31 @@ fn several_mistakes_at_once_are_all_named() {
     found.sort();
     expected.sort_unstable();
     assert_eq!(found, expected);
+}
+
+#[test]
+fn a_fix_of_taxes_takes_unsold_variants_and_unproved_bare_rates_along() {
+    let mut setup = Setup::right();
+    for (unsold, like) in [("BOOK-XL", "BOOK"), ("URN", "VASE")] {
+        let item = Item {
+            code: domain::ids::ItemCode(unsold.to_owned()),
+            name: unsold.to_owned(),
+            ..setup.item(like).clone()
+        };
+        setup.items.insert(unsold, item);
+    }
+    ["BOOK", "BOOK-XL"].into_iter().for_each(|code| setup.item(code).variant_of = Some("B".to_owned()));
+    setup.put_in_class(&["BOOK", "BOOK-XL"], "state");
+    for code in ["VASE", "URN"] {
+        setup.item(code).tax_class = None;
+        setup.item(code).vat = "14".parse().unwrap();
+    }
+
+    let mut items = setup.lookup();
+    let proof = setup.prove(&items);
+    assert_eq!(proof.unsold_items, 2);
+    let fixes = proof.causes.iter().filter_map(|cause| cause.fix.as_ref());
+    let mut changed = Vec::from_iter(fixes.flat_map(|fix| fix.apply_to_items(&mut items)));
+    changed.sort();
+    assert_eq!(changed, ["BOOK", "BOOK-XL", "URN", "VASE"]);
 }

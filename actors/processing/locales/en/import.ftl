@@ -39,6 +39,9 @@ import-ask-programme = The file has points. Which is their programme?
 import-programme = Programme { $number }
 import-ask-total = The totals do not agree: the file says { $theirs }, and the money in its rows comes to { $ours }. Check the columns, and that no rows are missing.
 import-take-ours = Go on with our figure
+import-ask-balances = Customers and cards that have another balance here than in the file: { $count }. Which balances are right?
+import-balances-file = Those of the file, which is newer
+import-balances-ours = Ours, which have been used since
 
 ## Totals
 import-no-total = The file has no total. Compare ours with that of the program that made it.
@@ -72,3 +75,4 @@ import-note-shared-contact = Customers who come in without a phone or mail addre
 import-note-unread-phones = These columns have phones that are not read, since they may be somebody else’s. To take them, choose Phone for the column
 import-note-joined = Rows that repeat a customer and were joined with them ({ $count })
 import-note-no-programme = The points are kept, and can be spent once you have set up a programme of points (Customers → Loyalty).
+import-note-balances-held = These customers keep more than the file says, because a store holds a part of their balance. Correct it on their pages ({ $count })

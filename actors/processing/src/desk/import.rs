@@ -1,13 +1,16 @@
 //! Import of customers, cards and gift cards: what each row would change, and the change itself.
 //!
 //! A row finds its customer by any of its numbers. Balances go only to new customers, so importing a file again gives
-//! nothing twice, and a correction still takes two people.
+//! nothing twice, and a correction still takes two people. Only a move from another till restates [`balances`].
 
+mod balances;
 mod columns;
 mod file;
 mod status;
 mod totals;
 mod undo;
+
+use std::collections::BTreeMap;
 
 use domain::customer::Contact;
 use domain::ids::OperatorNumber;
@@ -20,18 +23,21 @@ use imports::{ChangedField, ChangedRow, ChangedValueKind, ImportReport, ImportWo
 use web::forms::explain;
 use web::texts::Localizer;
 
+use self::balances::WalletBalance;
+pub(crate) use self::balances::{BALANCES_QUESTION, FROM_FILE, OURS, RestatedWallets};
+use self::undo::StoredCustomer;
 use super::changes::{ChangeError, new_id, submit};
 use super::gift;
 use super::words::{MONEY_ASSET, birthday_text, decimal, new_operation, wallet_of};
 use crate::machine::InputTime;
 use crate::machine::customer::{CARDS_MAX, Card, Customer, CustomerWallet};
 use crate::machine::root::{DeskAction, Root};
-use crate::rules::ledger::{Day, LotTerms};
+use crate::rules::ledger::{AccountId, Day, LotTerms};
 use columns::CustomerField;
 pub(crate) use columns::{CUSTOMERS, FileSender};
 pub(crate) use file::{CustomerEntry, CustomerFile, CustomerFileContext, FILE_BYTES_MAX, PROGRAMME_QUESTION};
 pub(crate) use totals::OpeningSums;
-pub(crate) use undo::{ImportedCustomer, UndoTally, record_without};
+pub(crate) use undo::{BookBeforeImport, ImportedCustomer, UndoTally, record_without};
 
 /// An imported balance was paid before these books began. The API names only tenders below it.
 pub(crate) const IMPORTED_TENDER: u64 = 1_000;
@@ -61,8 +67,21 @@ pub(crate) struct CustomerTally {
     pub(crate) bad: Vec<BadCustomerRow>,
     additions: Vec<ChangedRow>,
     changes: Vec<ChangedRow>,
-    /// An interrupted run of this import has opened the customers from this number on, and its undo is lost.
-    pub(crate) first_resumed: Option<u64>,
+    /// An interrupted run of this import may have changed the book since it was like this, and its undo is lost.
+    pub(crate) resumed: Option<BookBeforeImport>,
+    pub(crate) restated: RestatedWallets,
+    /// So many known customers have used a wallet for which the file states another balance.
+    pub(crate) other_balances: usize,
+    /// Customers may have been merged, so the balances of their rows are added up here, by owner.
+    stated: BTreeMap<u64, Vec<(Wallet, i64)>>,
+    /// These customers keep more than the file states, because a store holds a part of their balance.
+    pub(crate) held_balances: Vec<String>,
+}
+
+struct PlannedCustomer {
+    customer: Customer,
+    /// A known customer gets these.
+    balances: Vec<WalletBalance>,
 }
 
 /// A mistake with the name of its column.
@@ -94,30 +113,53 @@ impl CustomerTally {
         root.mark_time(now);
         let mut imported = Vec::new();
         for entry in entries {
-            match self.plan(root, entry, now.moment.day) {
-                Some(customer) if customer.owner == 0 => {
-                    self.first_resumed = None;
-                    imported.push(open(root, customer, entry, by, now)?);
+            let Some(PlannedCustomer { customer, balances }) = self.plan(root, entry, now.moment.day) else {
+                imported.extend(self.resume(root, entry)?);
+                continue;
+            };
+            let owner = customer.owner;
+            if owner == 0 {
+                self.resumed.iter_mut().for_each(|before| before.next_owner = u64::MAX);
+                let (owner, openings) = open(root, customer, entry, by, now)?;
+                if self.restated != RestatedWallets::None {
+                    self.stated.insert(owner, entry.opening_balances().collect());
                 }
-                Some(customer) => imported.push(ImportedCustomer::update(root, customer)?),
-                None => imported.extend(self.resume(root, entry)?),
+                imported.push(ImportedCustomer::opened(root, owner, openings, self.restated)?);
+                continue;
             }
+            let earlier = self.resumed.as_mut().and_then(|before| before.customers.remove(&owner));
+            let stored = root.customer(owner).map(|stored| StoredCustomer::of(root, stored));
+            let before = earlier.or(stored).ok_or(ChangeError::NoWallet)?;
+            root.update_customer(owner, |stored| *stored = customer)?;
+            balances::restate(root, owner, &balances, entry.valid_until, by, now)?;
+            let settled = root.customer(owner).map(|stored| balances::of_customer(root, stored)).unwrap_or_default();
+            if !balances.iter().all(|balance| settled.contains(balance)) {
+                self.held_balances.push(owner.to_string());
+            }
+            imported.push(ImportedCustomer::updated(root, before, self.restated)?);
         }
         Ok(imported)
     }
 
-    /// Returns what undoes an unchanged row, if the interrupted run has opened its customer for it.
+    /// Returns what undoes an unchanged row, if the interrupted run has opened or changed its customer for it.
     fn resume(&mut self, root: &Root, entry: &CustomerEntry) -> Result<Option<ImportedCustomer>, ChangeError> {
-        let Some(first) = self.first_resumed else { return Ok(None) };
+        let Some(before) = &mut self.resumed else { return Ok(None) };
         let stored = merged(root, entry, &self.programmes).ok().and_then(|(stored, _)| stored);
-        let Some(customer) = stored.filter(|customer| customer.owner >= first) else { return Ok(None) };
+        let Some(customer) = stored else { return Ok(None) };
+        if customer.owner < before.next_owner {
+            let differs = |old: &StoredCustomer| {
+                values(&old.customer) != values(customer) || old.balances != balances::of_customer(root, customer)
+            };
+            let earlier = before.customers.remove(&customer.owner).filter(differs);
+            return Ok(earlier.map(|earlier| ImportedCustomer::updated(root, earlier, self.restated)).transpose()?);
+        }
         // Customers were opened in the order of the rows, so a later row that finds this one has not opened it.
-        self.first_resumed = Some(customer.owner + 1);
-        Ok(Some(ImportedCustomer::opened(root, customer.owner, openings(customer, entry)?)?))
+        before.next_owner = customer.owner + 1;
+        Ok(Some(ImportedCustomer::opened(root, customer.owner, openings(customer, entry)?, self.restated)?))
     }
 
     /// Record a row, and return the customer to save, if any.
-    fn plan(&mut self, root: &Root, entry: &CustomerEntry, today: Day) -> Option<Customer> {
+    fn plan(&mut self, root: &Root, entry: &CustomerEntry, today: Day) -> Option<PlannedCustomer> {
         let (old, new) = match merged(root, entry, &self.programmes) {
             Ok(versions) => versions,
             Err(invalid) => {
@@ -137,12 +179,33 @@ impl CustomerTally {
             },
             ..ChangedField::text(field.name(), old, new)
         }));
-        if is_new {
-            self.sums.add_new(entry, today);
-            fields.extend(entry.opening_balances().map(|(wallet, amount)| opening_field(wallet, amount)));
-        } else {
-            self.sums.add_known(entry);
-            self.balances_ignored += usize::from(entry.opening_balances().next().is_some());
+        let mut balances = Vec::new();
+        match old {
+            None => {
+                self.sums.add_new(entry, today);
+                fields.extend(entry.opening_balances().map(|(wallet, amount)| balance_field(wallet, None, amount)));
+            }
+            Some(_) if self.restated == RestatedWallets::None => {
+                self.sums.add_known(entry);
+                self.balances_ignored += usize::from(entry.opening_balances().next().is_some());
+            }
+            Some(old) => {
+                // The money of an expired card was written off when it came in.
+                let stated = self.stated.entry(old.owner).or_default();
+                balances::add_up(stated, entry.balances.iter().copied().filter(|_| entry.last_day() >= today));
+                let others = balances::differing(root, old, stated, &self.programmes);
+                self.other_balances += usize::from(others.iter().any(|other| other.is_used));
+                if others.iter().all(|other| other.is_among(self.restated)) {
+                    self.sums.add_new(entry, today);
+                    balances.extend(others.iter().map(|other| other.stated));
+                    fields.extend(
+                        others.iter().map(|it| balance_field(it.stated.wallet, Some(it.ours), it.stated.amount)),
+                    );
+                } else {
+                    self.sums.add_known(entry);
+                    self.balances_ignored += 1;
+                }
+            }
         }
         if fields.is_empty() {
             self.unchanged += 1;
@@ -160,7 +223,7 @@ impl CustomerTally {
             let code = shown_number(&new, entry.numbers.first().map_or(entry.email(), String::as_str));
             listed.push(ChangedRow { line: entry.row, code, name: new.name.clone(), is_new, fields });
         }
-        Some(new)
+        Some(PlannedCustomer { customer: new, balances })
     }
 
     pub(crate) fn refuse(&mut self, row: u64, invalid: ValidationError) {
@@ -199,13 +262,13 @@ impl CustomerTally {
     }
 }
 
-fn opening_field(wallet: Wallet, amount: i64) -> ChangedField {
+fn balance_field(wallet: Wallet, old: Option<i64>, amount: i64) -> ChangedField {
     let field = match wallet {
         Wallet::Points => CustomerField::Points,
         Wallet::Gift => CustomerField::GiftBalance,
         _ => CustomerField::Prepaid,
     };
-    ChangedField::number(field.name(), None::<String>, decimal(amount))
+    ChangedField::number(field.name(), old.map(decimal), decimal(amount))
 }
 
 /// Whoever knows the number of a gift card can spend it.
@@ -242,7 +305,7 @@ fn merged<'r>(
     entry: &CustomerEntry,
     programmes: &[u32],
 ) -> Result<(Option<&'r Customer>, Customer), ValidationError> {
-    let mut old: Option<&Customer> = None;
+    let mut old = entry.known_id.as_ref().and_then(|id| root.owner_of_number(id));
     let mut cards = Vec::new();
     for number in &entry.numbers {
         let Some(known) = root.owner_of_number(number) else {
@@ -320,25 +383,30 @@ fn blank(entry: &CustomerEntry, programmes: &[u32]) -> Customer {
     }
 }
 
-fn openings(customer: &Customer, entry: &CustomerEntry) -> Result<Vec<DeskAction>, ChangeError> {
-    let opening = |(wallet, amount)| {
-        let account = wallet_of(customer, wallet, None).ok_or(ChangeError::NoWallet)?;
-        let lot = Some(LotTerms { expires_on: entry.last_day(), ..LotTerms::NONE });
-        Ok(match wallet {
-            Wallet::Points => DeskAction::Give { account, amount, campaign: 0, lot },
-            _ => DeskAction::TopUp { account, amount, tender: IMPORTED_TENDER, lot },
-        })
-    };
-    entry.opening_balances().map(opening).collect()
+fn opening(wallet: Wallet, account: AccountId, amount: i64, last_day: Day) -> DeskAction {
+    let lot = Some(LotTerms { expires_on: last_day, ..LotTerms::NONE });
+    match wallet {
+        Wallet::Points => DeskAction::Give { account, amount, campaign: 0, lot },
+        _ => DeskAction::TopUp { account, amount, tender: IMPORTED_TENDER, lot },
+    }
 }
 
+fn openings(customer: &Customer, entry: &CustomerEntry) -> Result<Vec<DeskAction>, ChangeError> {
+    let of_wallet = |(wallet, amount)| {
+        let account = wallet_of(customer, wallet, None).ok_or(ChangeError::NoWallet)?;
+        Ok(opening(wallet, account, amount, entry.last_day()))
+    };
+    entry.opening_balances().map(of_wallet).collect()
+}
+
+/// Returns the number of the new customer, and the actions that have given them their balances.
 fn open(
     root: &mut Root,
     mut customer: Customer,
     entry: &CustomerEntry,
     by: &OperatorNumber,
     now: InputTime,
-) -> Result<ImportedCustomer, ChangeError> {
+) -> Result<(u64, Vec<DeskAction>), ChangeError> {
     // A blocked customer takes no money, so the block comes last.
     customer.owner = root.open_customer(Customer { blocked: false, ..customer.clone() })?;
     let openings = openings(&customer, entry)?;
@@ -348,5 +416,5 @@ fn open(
     if customer.blocked {
         root.update_customer(customer.owner, |customer| customer.blocked = true)?;
     }
-    Ok(ImportedCustomer::opened(root, customer.owner, openings)?)
+    Ok((customer.owner, openings))
 }

@@ -4,6 +4,7 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::LazyLock;
+use std::time::{Duration, Instant};
 
 use chrono::Utc;
 use domain::ids::{StoreId, TillId};
@@ -100,7 +101,19 @@ impl StoreGenerator {
 
     /// Returns when no receipt is under way. Each store that waits for its turn still gets it.
     pub(super) async fn pause(&self) {
-        let all_turns = tokio::time::timeout(PATIENCE, self.traffic.turns.acquire_many(RECEIPTS_IN_FLIGHT as u32));
+        self.take_turns_back(RECEIPTS_IN_FLIGHT).await;
+    }
+
+    /// Lets each store send one receipt, and returns the time until all are acknowledged.
+    pub(super) async fn sell_once(&self) -> Duration {
+        let began = Instant::now();
+        self.traffic.turns.add_permits(self.stores.len());
+        self.take_turns_back(self.stores.len()).await;
+        began.elapsed()
+    }
+
+    async fn take_turns_back(&self, count: usize) {
+        let all_turns = tokio::time::timeout(PATIENCE, self.traffic.turns.acquire_many(count as u32));
         all_turns.await.expect("all receipts are acknowledged").expect("the stores are still linked").forget();
     }
 

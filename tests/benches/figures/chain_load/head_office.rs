@@ -26,6 +26,7 @@ use crate::{PATIENCE, ledger, table};
 
 const DATABASE_FILE: &str = "hq.sqlite";
 const OPS_TOKEN: &str = "a token of operators with more than 24 characters";
+const ADMIN_TOKEN: &str = "a token of an administrator's program";
 const DELIVERED_PIECES: i64 = 10_000;
 
 struct ServingProcess {
@@ -58,6 +59,7 @@ impl LoadedOffice {
         open_stores(&database, plan).await;
 
         let mut settings = format!("ops_token = {OPS_TOKEN:?}\nadmin_password = \"not for a shop\"\n");
+        settings += &format!("machines = [{{ machine = \"bench\", token = {ADMIN_TOKEN:?}, role = \"hq_admin\" }}]\n");
         settings.extend(postgres_url.iter().map(|url| format!("database = {url:?}\n")));
         let mut nats = None;
         if plan.processes > 1 {
@@ -86,6 +88,17 @@ impl LoadedOffice {
 
     pub(super) fn link_urls(&self) -> Vec<String> {
         self.processes.iter().map(|process| format!("ws://127.0.0.1:{}/link", process.port)).collect()
+    }
+
+    /// Calls the REST API of the first process, and panics unless that succeeds.
+    pub(super) async fn call(&self, method: reqwest::Method, path: &str, body: String) -> serde_json::Value {
+        let request = self.client.request(method, format!("http://127.0.0.1:{}/api/v1/{path}", self.processes[0].port));
+        let request = request.bearer_auth(ADMIN_TOKEN).header("Content-Type", "application/json").timeout(PATIENCE);
+        let response = request.body(body).send().await.expect("the process answers");
+        let status = response.status();
+        let answer = response.json().await.expect("JSON");
+        assert!(status.is_success(), "{path}: {answer}");
+        answer
     }
 
     /// Reads a whole number. `selection` is what follows `SELECT`.

@@ -6,12 +6,12 @@ use chrono::NaiveDate;
 use domain::country::ReturnFigure;
 use domain::money::Money;
 use domain::word::word_of;
+use imports::rest::ImportQuery;
 use program::books;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantArray;
 use web::body::Json;
-use web::forms::FormData;
 use web::http_error::HttpError;
 use web::page::Page;
 use web::rights::ViewSales;
@@ -239,10 +239,13 @@ async fn remove_payout(page: KeepPage, id: Path<String>) -> JsonResult<EmptyObje
     Ok(JsonResponse::ok(&EmptyObject {}))
 }
 
-async fn import_payouts(page: KeepPage, request: HttpRequest, payload: Payload) -> JsonResult<imports::ImportReport> {
+async fn import_payouts(
+    page: KeepPage,
+    ImportQuery(query): ImportQuery,
+    request: HttpRequest,
+    payload: Payload,
+) -> JsonResult<imports::ImportReport> {
     let page = &page.erase_right();
-    let query =
-        Query::<FormData>::from_query(request.query_string()).map_err(|it| HttpError::bad_request(it.to_string()))?;
     let file = payouts::file_of(&request, payload).await?;
     payouts::flow(page).answer_upload(&query, &[], file).await
 }

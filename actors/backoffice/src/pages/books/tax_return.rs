@@ -22,6 +22,7 @@ use crate::books::AccountKey;
 use crate::books::tax_return::TaxReturn;
 use crate::pages::query::ReportQuery;
 use crate::pages::{drill, reports};
+use crate::reports::past_sums;
 use crate::reports::summary::{MoneySummary, TaxLine};
 
 pub(super) const PATH: &str = "/money/tax";
@@ -31,6 +32,8 @@ pub(super) const PATH: &str = "/money/tax";
 struct TaxReturnTemplate<'a> {
     l10n: &'a Localizer,
     days: String,
+    /// It says what an earlier till has sold in the period.
+    earlier_till: Option<String>,
     controls: PeriodControls,
     boxes: AmountsCard,
     details: AmountsCard,
@@ -75,7 +78,11 @@ pub(super) async fn page(page: Page<ViewSales, BooksState>, query: Query<ReportQ
         amount: page.amount(*tax),
         class: "",
     }));
+    let past = past_sums::totals(&page.database.reader, &period.arguments).await.map_err(HttpError::internal)?;
+    let amount = |minor| page.amount(Money::from_minor(minor)).into();
+    let sums = [("sales", amount(past.net_sales)), ("tax", amount(past.vat))];
     let body = TaxReturnTemplate {
+        earlier_till: (past.receipts > 0).then(|| page.l10n.tr_with("return-earlier-till", sums)),
         l10n: &page.l10n,
         days: period.days.text(&page.l10n),
         controls: period.controls(page, PATH, &usual),

@@ -51,7 +51,7 @@ import-total-ours = Our total
 import-difference = Difference
 import-totals-agree = The totals agree.
 import-totals-accepted = The totals do not agree, and our total counts.
-import-no-total = The file has no total. Compare ours with the paper.
+import-no-total = The file has no total. Compare ours with the paper or the report that it came from.
 
 ## Questions and notes. Examples follow each note.
 import-which-column = Which column is “{ $field }”?

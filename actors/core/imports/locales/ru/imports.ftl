@@ -51,7 +51,7 @@ import-total-ours = Наш итог
 import-difference = Разница
 import-totals-agree = Итоги совпадают.
 import-totals-accepted = Итоги не совпадают, в учёт пойдёт наш итог.
-import-no-total = В файле нет итога. Сверьте наш итог с бумагой.
+import-no-total = В файле нет итога. Сверьте наш итог с документом или отчётом, из которого он получен.
 
 ## Questions and notes. Examples follow each note.
 import-which-column = В каком столбце «{ $field }»?

@@ -51,7 +51,7 @@ import-total-ours = Наш підсумок
 import-difference = Різниця
 import-totals-agree = Підсумки збігаються.
 import-totals-accepted = Підсумки не збігаються, в облік піде наш підсумок.
-import-no-total = У файлі немає підсумку. Звірте наш підсумок із папером.
+import-no-total = У файлі немає підсумку. Звірте наш підсумок із документом або звітом, з якого його отримано.
 
 ## Questions and notes. Examples follow each note.
 import-which-column = У якому стовпці «{ $field }»?

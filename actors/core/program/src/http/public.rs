@@ -1,9 +1,10 @@
 //! Fetches files from addresses that a stranger may have written, and so must not lead into the shop's own network.
 
+use std::error::Error;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 
-use anyhow::{Context, bail, ensure};
+use anyhow::{Context, anyhow};
 use reqwest::dns::{Addrs, Name, Resolve, Resolving};
 use reqwest::header::LOCATION;
 use reqwest::{Client, Url};
@@ -12,7 +13,31 @@ use rustls::RootCertStore;
 use super::{TrustedRoots, client_builder, explain, read_body};
 
 const REDIRECTS_MAX: usize = 3;
-const PRIVATE: &str = "the address is not a public one";
+
+#[derive(Debug, thiserror::Error)]
+pub enum FetchError {
+    #[error("the address is not a public one")]
+    NotPublic,
+    #[error("the server has answered {0}")]
+    Status(u16),
+    #[error("the server does not answer")]
+    NoAnswer,
+    #[error(transparent)]
+    Other(#[from] anyhow::Error),
+}
+
+impl From<reqwest::Error> for FetchError {
+    fn from(error: reqwest::Error) -> FetchError {
+        let mut causes = std::iter::successors(Some(&error as &dyn Error), |cause| (*cause).source());
+        if causes.any(|cause| cause.is::<FetchError>()) {
+            FetchError::NotPublic
+        } else if error.is_timeout() {
+            FetchError::NoAnswer
+        } else {
+            FetchError::Other(explain(error))
+        }
+    }
+}
 
 /// Tells whether a connection to this address is allowed.
 pub type AddressTest = fn(IpAddr) -> bool;
@@ -50,7 +75,11 @@ impl Resolve for GuardedResolver {
         Box::pin(async move {
             let found = tokio::net::lookup_host((name.as_str(), 0)).await?;
             let allowed: Vec<SocketAddr> = found.filter(|address| is_allowed(address.ip())).collect();
-            if allowed.is_empty() { Err(PRIVATE.into()) } else { Ok(Box::new(allowed.into_iter()) as Addrs) }
+            if allowed.is_empty() {
+                Err(FetchError::NotPublic.into())
+            } else {
+                Ok(Box::new(allowed.into_iter()) as Addrs)
+            }
         })
     }
 }
@@ -69,20 +98,23 @@ impl FileFetcher {
     }
 
     /// Follows up to three redirects, and tests each address. The caller sets the deadline.
-    pub async fn fetch(&self, address: &str, bytes_max: usize) -> anyhow::Result<Vec<u8>> {
-        runtime::rehearsal::may_send()?;
-        let mut url: Url = address.parse()?;
+    pub async fn fetch(&self, address: &str, bytes_max: usize) -> Result<Vec<u8>, FetchError> {
+        runtime::rehearsal::may_send().map_err(anyhow::Error::from)?;
+        let mut url: Url = address.parse().context("the address is not valid")?;
         for _ in 0..=REDIRECTS_MAX {
-            ensure!(matches!(url.scheme(), "http" | "https"), "the address does not begin with http or https");
             let literal = url.host_str().and_then(|host| host.trim_matches(['[', ']']).parse().ok());
-            ensure!(literal.is_none_or(self.is_allowed), PRIVATE);
-            let response = self.client.get(url.clone()).send().await.map_err(explain)?;
-            if !response.status().is_redirection() {
-                ensure!(response.status().is_success(), "the server has answered {}", response.status());
-                return read_body(response, bytes_max).await;
+            if !matches!(url.scheme(), "http" | "https") || !literal.is_none_or(self.is_allowed) {
+                return Err(FetchError::NotPublic);
             }
-            url = url.join(response.headers().get(LOCATION).context("a redirect leads nowhere")?.to_str()?)?;
+            let response = self.client.get(url.clone()).send().await?;
+            let status = response.status();
+            if status.is_success() {
+                return Ok(read_body(response, bytes_max).await?);
+            }
+            let location = response.headers().get(LOCATION).filter(|_| status.is_redirection());
+            let next = location.and_then(|location| url.join(location.to_str().ok()?).ok());
+            url = next.ok_or(FetchError::Status(status.as_u16()))?;
         }
-        bail!("there are too many redirects")
+        Err(anyhow!("there are too many redirects").into())
     }
 }

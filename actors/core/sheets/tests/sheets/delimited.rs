@@ -42,6 +42,8 @@ fn the_encoding_is_detected_and_named() {
             assert_eq!(table(bytes), "Код|Цена 2:1|2");
         }
     }
+    let garbled = b"1,Shirt,<div>guaranteed\xe5\xca</div>\n".repeat(40);
+    assert!(open([&b"code,name,text\n"[..], &garbled].concat()).unwrap().source().to_string().contains("windows-1252"));
     let late = format!("code,name\n{}2,Молоко\n", "1,Plain milk in a bottle\n".repeat(4_000));
     assert!(table(WINDOWS_1251.encode(&late).0).ends_with("4002:2|Молоко"));
     assert_eq!(table(["code,name\n1,Молоко\n2,".as_bytes(), b"\xff"].concat()), "code|name 2:1|Молоко 3:2|\u{fffd}");

@@ -1,6 +1,7 @@
 //! Reads a file of customers and checks each row by itself. It blocks, so it never runs in the root's writer.
 
 use std::collections::HashMap;
+use std::sync::Arc;
 
 use chrono::Datelike;
 use domain::customer::{Contact, ContactField, PHONES_MAX, is_phone};
@@ -11,13 +12,13 @@ use domain::tender::Wallet;
 use domain::text::is_same_name;
 use domain::validation::{ValidationError, check_amount, is_plain};
 use domain::{require, validation_error};
-use imports::{ImportQuestion, ImportReport, ImportTable};
+use imports::{ImportQuestion, ImportReport, ImportTable, heading_key};
 use messages::v1::exchange::CustomerChange;
 use sheets::{Row, Sheet, cell, excerpt};
 
 use super::columns::{self, CUSTOMERS, CustomerField, FileSender};
 use super::totals::StatedTotals;
-use super::{CustomerTally, status};
+use super::{CustomerTally, balances, status};
 use crate::desk::changes::{NAME_BYTES_MAX, name_of};
 use crate::desk::notation::Notation;
 use crate::desk::words::birthday;
@@ -33,6 +34,8 @@ const DATE_BYTES_MIN: usize = 6;
 pub(crate) const FILE_BYTES_MAX: usize = 32 << 20;
 /// The answer with this key is the asset of the file's points.
 pub(crate) const PROGRAMME_QUESTION: &str = "programme";
+/// The first programme of points that a business sets up has this asset.
+const FIRST_PROGRAMME: u32 = 1;
 
 /// What the head office adds to the reading of a file.
 #[derive(Clone, Debug)]
@@ -41,6 +44,8 @@ pub(crate) struct CustomerFileContext {
     pub(crate) programmes: Vec<u32>,
     pub(crate) notation: Notation,
     pub(crate) sender: FileSender,
+    /// See [`program::items::EarlierImports::known_ids`].
+    pub(crate) known_ids: Arc<HashMap<String, String>>,
 }
 
 /// A file whose rows were checked one by one.
@@ -57,6 +62,8 @@ pub(crate) struct CustomerFile {
 pub(crate) struct CustomerEntry {
     pub(super) row: u64,
     pub(super) numbers: Vec<String>,
+    /// An earlier file has brought the row as the customer with this id.
+    pub(super) known_id: Option<String>,
     /// Its phones are among `numbers`, and an empty text leaves the stored one. A partner's customer has none, because
     /// the partner expects its own numbers on receipts.
     pub(super) contact: Option<Contact>,
@@ -265,8 +272,11 @@ impl CustomerEntry {
         if is_blank(number) || self.numbers.iter().any(|known| phone::same(known, number)) {
             return Ok(());
         }
-        // Our own lists show only the end of a gift card's number.
-        let is_whole = !number.contains(['…', ',']) && number.contains(|letter: char| letter.is_ascii_digit());
+        // Our own lists, and those of other tills, show only the end of a gift card's number.
+        let is_whole = !number.contains(['…', ',', '•'])
+            && !number.to_lowercase().contains("xxxx")
+            && !number.contains("**")
+            && number.contains(|letter: char| letter.is_ascii_digit());
         let fits = is_whole && number.len() <= NUMBER_BYTES_MAX && is_plain(number, NUMBER_BYTES_MAX);
         require!(
             fits && (field != CustomerField::Phone || phone::digits(number).is_some()),
@@ -325,8 +335,8 @@ impl CustomerEntries {
         alike.find(|index| self.all[*index].numbers.iter().any(|known| phone::same(known, number)))
     }
 
-    /// Joins a row without balances to the earlier one with the same first name and a shared number or mail address.
-    /// Returns the row if there is none such.
+    /// Joins a row to the earlier one with the same first name and a shared number or mail address, and adds its
+    /// balances. A name alone joins only rows without balances. Returns the row if there is none such.
     fn join_duplicate(&mut self, entry: CustomerEntry) -> Option<CustomerEntry> {
         let by_row = |row: &u64| self.all.binary_search_by_key(row, |known| known.row).ok();
         let by_email = || by_row(self.row_by_email.get(&entry.email().to_lowercase())?);
@@ -339,12 +349,16 @@ impl CustomerEntries {
         let has_same_email = !entry.email().is_empty() && entry.email().eq_ignore_ascii_case(first.email());
         let is_namesake =
             first_names.is_none_or(|(one, other)| is_same_name(&one, &other)) || has_same_email && !holders.is_empty();
-        let is_plain = !entry.is_gift_card && !first.is_gift_card && entry.opening_balances().next().is_none();
+        // The same balances twice are more likely a repeated row than two accounts.
+        let may_add = entry.only_name().is_none() && entry.balances != first.balances;
+        let is_plain =
+            !entry.is_gift_card && !first.is_gift_card && (may_add || entry.opening_balances().next().is_none());
         let has_room = first.numbers.len() + entry.numbers.len() <= CARDS_MAX.min(PHONES_MAX);
         if !(is_namesake && is_plain && has_room && holders.iter().all(|other| *other == index)) {
             return Some(entry);
         }
 
+        balances::add_up(&mut first.balances, entry.opening_balances());
         first.name = first.name.take().or(entry.name);
         first.birthday = first.birthday.flatten().map(Some).or(entry.birthday);
         let mut added = entry.numbers;
@@ -402,12 +416,20 @@ impl CustomerEntries {
 }
 
 /// Returns the programmes in which new customers get a wallet. A file with points needs exactly one.
-fn choose_programmes(published: Vec<u32>, report: &mut ImportReport) -> Result<Vec<u32>, ValidationError> {
+fn choose_programmes(
+    published: Vec<u32>,
+    sender: FileSender,
+    report: &mut ImportReport,
+) -> Result<Vec<u32>, ValidationError> {
     if let Some(given) = report.options.answer_to(PROGRAMME_QUESTION) {
         let asset = given.parse().ok().filter(|asset| *asset > 0);
         return Ok(vec![asset.ok_or_else(|| validation_error!("", "refused-programme"))?]);
     }
     if report.columns.has(CustomerField::Points.name()) && published.len() != 1 {
+        if published.is_empty() && sender == FileSender::Mover {
+            report.warn("no-programme", "", report.name.clone());
+            return Ok(vec![FIRST_PROGRAMME]);
+        }
         require!(!published.is_empty(), "", "import-which-programme");
         let mut question = ImportQuestion::new(PROGRAMME_QUESTION, CUSTOMERS.text("import-ask-programme"));
         for asset in &published {
@@ -427,7 +449,7 @@ impl CustomerFile {
         context: CustomerFileContext,
         report: &mut ImportReport,
     ) -> Result<CustomerFile, ValidationError> {
-        let CustomerFileContext { programmes, notation, sender } = context;
+        let CustomerFileContext { programmes, notation, sender, known_ids } = context;
         columns::settle(&table, sender, report);
         let fields = Vec::from_iter(report.columns.all.iter().map(CustomerField::of));
         let has_numbers = fields.iter().flatten().any(|field| field.identifies());
@@ -438,12 +460,15 @@ impl CustomerFile {
         let mut sheet = table.sheet;
         require_currency(&sheet, &fields, notation, |column| &sheet.header()[column])?;
         require!(has_numbers, "", "import-no-number-column");
-        let mut tally = CustomerTally::new(choose_programmes(programmes, report)?);
+        let mut tally = CustomerTally::new(choose_programmes(programmes, sender, report)?);
         let ignored = sheet.header().iter().zip(&fields).filter(|(name, field)| field.is_none() && !name.is_empty());
         tally.ignored_columns = ignored.map(|(name, _)| name.clone()).collect();
 
         let mut totals = StatedTotals::new(&fields);
         let mut entries = CustomerEntries::default();
+        // A bare "ID" may be anything, and numbers the rows of many files alike.
+        let keys = sheet.header().iter().map(|name| heading_key(name)).enumerate();
+        let id_keys = Vec::from_iter(keys.filter(|(_, key)| !known_ids.is_empty() && key != "id"));
         let mut row = Row::default();
         while sheet.next_row(&mut row)? {
             if totals.take(&row, &fields, sheet.decimals()) {
@@ -459,6 +484,8 @@ impl CustomerFile {
                     report.note("joined", "", row.number());
                     return Ok(());
                 };
+                let known = id_keys.iter().find_map(|(at, key)| known_ids.get(&format!("{key}:{}", row.cell(*at))));
+                entry.known_id = known.cloned().filter(|_| !entry.is_gift_card);
                 if entries.drop_shared(&mut entry) {
                     report.warn("shared-contact", "", entry.name.as_deref().unwrap_or_default());
                 }

@@ -1,9 +1,13 @@
 //! What an import keeps about each customer whom it has opened or changed, and how that is taken back.
 
+use std::collections::BTreeMap;
+
+use domain::ids::OperatorNumber;
 use imports::{ImportReport, LISTED_MAX};
 use messages::codec::{decode, to_body};
 use serde::{Deserialize, Serialize};
 
+use super::balances::{self, RestatedWallets, WalletBalance};
 use super::shown_number;
 use crate::desk::changes::ChangeError;
 use crate::machine::InputTime;
@@ -14,11 +18,11 @@ use crate::machine::root::{DeskAction, PeopleError, Root};
 #[serde(rename_all = "snake_case")]
 enum ImportedChange {
     /// These actions gave the opening balances.
-    Opened {
-        openings: Vec<DeskAction>,
-    },
+    Opened { openings: Vec<DeskAction> },
     Updated {
         before: Box<Customer>,
+        #[serde(default)]
+        balances: Vec<WalletBalance>,
     },
 }
 
@@ -28,31 +32,67 @@ pub(crate) struct ImportedCustomer {
     /// The import has left the customer with this [`Root::fingerprint`].
     fingerprint: [u8; 16],
     change: ImportedChange,
+    /// A move may restate balances, so its fingerprint is [`Root::balance_fingerprint`].
+    #[serde(default)]
+    is_of_move: bool,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct StoredCustomer {
+    pub(super) customer: Customer,
+    pub(super) balances: Vec<WalletBalance>,
+}
+
+impl StoredCustomer {
+    pub(super) fn of(root: &Root, customer: &Customer) -> StoredCustomer {
+        StoredCustomer { customer: customer.clone(), balances: balances::of_customer(root, customer) }
+    }
 }
 
 impl ImportedCustomer {
-    fn new(root: &Root, owner: u64, change: ImportedChange) -> Result<ImportedCustomer, PeopleError> {
+    fn new(
+        root: &Root,
+        owner: u64,
+        change: ImportedChange,
+        restated: RestatedWallets,
+    ) -> Result<ImportedCustomer, PeopleError> {
         let customer = root.customer(owner).ok_or(PeopleError::Unknown(owner))?;
-        Ok(ImportedCustomer { owner, fingerprint: root.fingerprint(customer), change })
+        let is_of_move = restated != RestatedWallets::None;
+        let blank = ImportedCustomer { owner, fingerprint: [0; 16], change, is_of_move };
+        Ok(ImportedCustomer { fingerprint: blank.fingerprint_of(root, customer), ..blank })
     }
 
-    pub(super) fn opened(root: &Root, owner: u64, openings: Vec<DeskAction>) -> Result<ImportedCustomer, PeopleError> {
-        ImportedCustomer::new(root, owner, ImportedChange::Opened { openings })
+    fn fingerprint_of(&self, root: &Root, customer: &Customer) -> [u8; 16] {
+        if self.is_of_move { root.balance_fingerprint(customer) } else { root.fingerprint(customer) }
     }
 
-    /// Saves a known customer.
-    pub(super) fn update(root: &mut Root, customer: Customer) -> Result<ImportedCustomer, PeopleError> {
+    pub(super) fn opened(
+        root: &Root,
+        owner: u64,
+        openings: Vec<DeskAction>,
+        restated: RestatedWallets,
+    ) -> Result<ImportedCustomer, PeopleError> {
+        ImportedCustomer::new(root, owner, ImportedChange::Opened { openings }, restated)
+    }
+
+    pub(super) fn updated(
+        root: &Root,
+        before: StoredCustomer,
+        restated: RestatedWallets,
+    ) -> Result<ImportedCustomer, PeopleError> {
+        let StoredCustomer { customer, balances } = before;
         let owner = customer.owner;
-        let before = Box::new(root.customer(owner).ok_or(PeopleError::Unknown(owner))?.clone());
-        root.update_customer(owner, |stored| *stored = customer)?;
-        ImportedCustomer::new(root, owner, ImportedChange::Updated { before })
+        ImportedCustomer::new(root, owner, ImportedChange::Updated { before: Box::new(customer), balances }, restated)
     }
 
     /// Returns false if the customer has to stay.
-    fn take_back(&self, root: &mut Root, now: InputTime) -> Result<bool, ChangeError> {
+    fn take_back(&self, root: &mut Root, by: &OperatorNumber, now: InputTime) -> Result<bool, ChangeError> {
         match &self.change {
             ImportedChange::Opened { openings } => Ok(root.withdraw(self.owner, openings, now)?),
-            ImportedChange::Updated { before } => {
+            ImportedChange::Updated { before, balances } => {
+                if self.is_of_move {
+                    balances::restore(root, self.owner, balances, by, now)?;
+                }
                 root.update_customer(self.owner, |stored| restore(before, stored))?;
                 Ok(true)
             }
@@ -81,6 +121,20 @@ pub(crate) fn record_without(record: &[u8], owners: &[u64]) -> Option<Vec<u8>> {
     (imported.len() < count).then(|| to_body(&imported))
 }
 
+/// It is kept from before the first try of an import, because a try that is killed loses what undoes it.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct BookBeforeImport {
+    pub(super) next_owner: u64,
+    pub(super) customers: BTreeMap<u64, StoredCustomer>,
+}
+
+impl BookBeforeImport {
+    pub(crate) fn of(root: &Root) -> BookBeforeImport {
+        let customers = root.customers().map(|customer| (customer.owner, StoredCustomer::of(root, customer))).collect();
+        BookBeforeImport { next_owner: root.next_owner(), customers }
+    }
+}
+
 /// What an undo has done so far.
 #[derive(Default)]
 pub(crate) struct UndoTally {
@@ -96,6 +150,7 @@ impl UndoTally {
         &mut self,
         root: &mut Root,
         imported: &[ImportedCustomer],
+        by: &OperatorNumber,
         now: InputTime,
     ) -> Result<(), ChangeError> {
         root.mark_time(now);
@@ -103,9 +158,10 @@ impl UndoTally {
         for step in imported {
             // A restore may have lost the customer.
             let Some(customer) = root.customer(step.owner).cloned() else { continue };
-            let is_untouched = root.fingerprint(&customer) == step.fingerprint && !with_requests.contains(&step.owner);
+            let is_untouched =
+                step.fingerprint_of(root, &customer) == step.fingerprint && !with_requests.contains(&step.owner);
             // An undo that was interrupted has withdrawn some already.
-            if customer.is_withdrawn() || (is_untouched && step.take_back(root, now)?) {
+            if customer.is_withdrawn() || (is_untouched && step.take_back(root, by, now)?) {
                 self.taken_back += 1;
             } else {
                 self.keep(&customer);

@@ -8,7 +8,7 @@ use messages::codec::to_body;
 
 use super::desk::transfer_of;
 use super::{DeskAction, DeskError, PeopleError, RequestState, Root};
-use crate::machine::customer::Customer;
+use crate::machine::customer::{Customer, CustomerWallet};
 use crate::machine::{InputTime, derived, hash};
 use crate::rules::ledger::transfer::{Transfer, TransferCode};
 use crate::rules::ledger::{AccountId, AccountKind, TransferId};
@@ -27,6 +27,24 @@ impl Root {
         entered.wallets.retain(|held| held.wallet != Wallet::Credit || held.limit > 0);
         let usage = format!("{turnover} {held} {records}");
         hash(&[&to_body(&entered), usage.as_bytes()]).to_le_bytes()
+    }
+
+    /// It is like [`Root::fingerprint`], but is the same again after a balance has been changed and changed back.
+    pub(crate) fn balance_fingerprint(&self, customer: &Customer) -> [u8; 16] {
+        let balance = |held: &CustomerWallet| self.total(customer.account(held.wallet, held.asset));
+        let mut entered = Customer { version: 0, tier: String::new(), tier_since: 0, ..customer.clone() };
+        entered.wallets.retain(|held| held.limit > 0 || balance(held) != 0);
+        let usage = format!(
+            "{:?} {}",
+            Vec::from_iter(entered.wallets.iter().map(balance)),
+            self.one_person(customer.owner).len()
+        );
+        hash(&[&to_body(&entered), usage.as_bytes()]).to_le_bytes()
+    }
+
+    /// Tells whether anything has ever been paid into the wallet.
+    pub(crate) fn is_used(&self, wallet: AccountId) -> bool {
+        self.turnover(wallet) > 0
     }
 
     /// Returns the customers for whom a correction waits for its second person.
@@ -68,12 +86,22 @@ impl Root {
         Ok(true)
     }
 
+    /// Takes up to `opening`'s amount back from its wallet, as far as that is free.
+    pub(crate) fn take_back(&mut self, opening: &DeskAction, now: InputTime) -> Result<(), DeskError> {
+        let Some(opening) = transfer_of(opening, TransferId::NONE, 0) else { return Ok(()) };
+        let wallets = self.wallets_now(opening.credit.owner(), now.moment.day);
+        let free = wallets.iter().find(|wallet| wallet.account == opening.credit).map_or(0, |wallet| wallet.free);
+        self.reverse(&opening, opening.credit, opening.amount.min(free.max(0)), now)
+    }
+
     /// Returns `amount` of the `opening` from the account where it is now.
     fn reverse(&mut self, opening: &Transfer, from: AccountId, amount: i64, now: InputTime) -> Result<(), DeskError> {
         if amount == 0 {
             return Ok(());
         }
-        let id = derived(now, &[b"withdraw", &opening.credit.0.to_le_bytes(), &from.0.to_le_bytes()]).line(1);
+        let turnover = self.turnover(opening.credit).to_le_bytes();
+        let id =
+            derived(now, &[b"withdraw", &opening.credit.0.to_le_bytes(), &from.0.to_le_bytes(), &turnover]).line(1);
         let code = self.post(Transfer::plain(id, TransferCode::Reversal, from, opening.debit, amount), now);
         if code.is_posted() { Ok(()) } else { Err(DeskError::Refused(code)) }
     }

@@ -1,8 +1,9 @@
 //! The import of a price list on the page of price documents, and by REST.
 
 use actix_web::HttpRequest;
-use actix_web::web::{Path, Payload, Query};
+use actix_web::web::{Path, Payload};
 use imports::page::{ImportPageParts, ImportStepForm};
+use imports::rest::ImportQuery;
 use imports::rest::{self, ImportStepPath};
 use imports::{FilePhase, FlowError, ImportFlow, ImportReport};
 use web::body::{self, BodyFormat, FormBody};
@@ -72,19 +73,19 @@ pub(in crate::pages) async fn undo_form<R>(page: &Page<R, PromotionBook>, id: u3
     Ok(report.and_then(|report| imports::page::undo_form(&page.l10n, &report, STEPS)))
 }
 
-fn query_of(request: &HttpRequest) -> Result<FormData, HttpError> {
-    let query = Query::<FormData>::from_query(request.query_string());
-    query.map(Query::into_inner).map_err(|error| HttpError::bad_request(error.to_string()))
-}
-
 async fn file_of(request: &HttpRequest, payload: Payload) -> Result<Vec<u8>, HttpError> {
     body::read(request, payload.into_inner(), FILE_BYTES_MAX, BodyFormat::File).await.map_err(|error| error.refusal())
 }
 
 /// The page's script shows a refusal, and loads the page again after a redirect.
-async fn upload(page: EditorPage, request: HttpRequest, payload: Payload) -> HttpResult {
+async fn upload(
+    page: EditorPage,
+    ImportQuery(query): ImportQuery,
+    request: HttpRequest,
+    payload: Payload,
+) -> HttpResult {
     let file = file_of(&request, payload).await.map_err(|refusal| refusal.as_json())?;
-    let begun = flow(&page).upload(&query_of(&request)?, &[], file).await;
+    let begun = flow(&page).upload(&query, &[], file).await;
     let report = begun.map_err(|error| refusal(&page.l10n, error).as_json())?;
     match report.obstacle(&PRICE_LIST.words(page.l10n.language())).filter(|_| !report.is_waiting) {
         Some(obstacle) => Err(HttpError::against_rules(obstacle).as_json()),
@@ -106,11 +107,20 @@ async fn submit(page: EditorPage, FormBody(form): FormBody<Lenient<ImportStepFor
     prices::render_list(&page, &RecordListQuery::default(), flash).await
 }
 
-async fn api_upload(page: EditorPage, request: HttpRequest, payload: Payload) -> JsonResult<ImportReport> {
+async fn api_upload(
+    page: EditorPage,
+    ImportQuery(query): ImportQuery,
+    request: HttpRequest,
+    payload: Payload,
+) -> JsonResult<ImportReport> {
     let file = file_of(&request, payload).await?;
-    flow(&page).answer_upload(&query_of(&request)?, &[], file).await
+    flow(&page).answer_upload(&query, &[], file).await
 }
 
-async fn api_step(page: EditorPage, path: Path<ImportStepPath>, request: HttpRequest) -> JsonResult<ImportReport> {
-    flow(&page).answer_step(&path.step, &query_of(&request)?, &[]).await
+async fn api_step(
+    page: EditorPage,
+    path: Path<ImportStepPath>,
+    ImportQuery(query): ImportQuery,
+) -> JsonResult<ImportReport> {
+    flow(&page).answer_step(&path.step, &query, &[]).await
 }

@@ -1,8 +1,9 @@
 //! The chain's menu and the stores' overrides in the REST API.
 
 use actix_web::HttpRequest;
-use actix_web::web::{Path, Payload, Query};
+use actix_web::web::{Path, Payload};
 use imports::ImportReport;
+use imports::rest::ImportQuery;
 use imports::rest::ImportStepPath;
 use restaurant::chain::menus::{CHAIN_KEY, ChainMenus, MenuOverrides, StoreMenuRow, read_row};
 use restaurant::setup::MenuContent;
@@ -10,7 +11,6 @@ use restaurant::setup::cells::stored_tax;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use web::body::Json;
-use web::forms::FormData;
 use web::http_error::HttpError;
 use web::page::Page;
 use web::rights::{SetUpRestaurant, ViewCatalogue};
@@ -97,18 +97,20 @@ async fn put_overrides(
     replace(&scope, |menus| menus.store_mut(&path.store).overrides = overrides).await
 }
 
-/// The import flow checks and documents its parameters itself.
-fn query_of(request: &HttpRequest) -> Result<Query<FormData>, HttpError> {
-    Query::from_query(request.query_string()).map_err(|error| HttpError::bad_request(error.to_string()))
-}
-
-async fn upload(page: EditorPage, request: HttpRequest, payload: Payload) -> JsonResult<ImportReport> {
-    let query = query_of(&request)?;
+async fn upload(
+    page: EditorPage,
+    ImportQuery(query): ImportQuery,
+    request: HttpRequest,
+    payload: Payload,
+) -> JsonResult<ImportReport> {
     let file = read_file(&request, payload).await?;
     page.import(&page.principal.name).answer_upload(&query, &[], file).await
 }
 
-async fn step(page: EditorPage, path: Path<ImportStepPath>, request: HttpRequest) -> JsonResult<ImportReport> {
-    let query = query_of(&request)?;
+async fn step(
+    page: EditorPage,
+    path: Path<ImportStepPath>,
+    ImportQuery(query): ImportQuery,
+) -> JsonResult<ImportReport> {
     page.import(&page.principal.name).answer_step(&path.step, &query, &[]).await
 }
