@@ -88,13 +88,13 @@ impl ItemLookup {
     }
 
     /// Returns the rate for goods that are not among the items: that of the first class, or else the commonest one.
-    pub(crate) fn usual_rate(&self, taxes: &TaxRules) -> VatRate {
+    pub(crate) fn usual_rate(&self, taxes: &TaxRules) -> Option<VatRate> {
         let commonest = || {
             let mut counts = BTreeMap::<VatRate, usize>::new();
             self.items.iter().take(RATE_SAMPLE).for_each(|item| *counts.entry(item.vat).or_default() += 1);
             counts.into_iter().max_by_key(|(_, count)| *count).map(|(rate, _)| rate)
         };
-        taxes.classes.first().map(|class| class.rate()).or_else(commonest).unwrap_or(taxes.default_vat)
+        taxes.classes.first().map(|class| class.rate()).or_else(commonest)
     }
 
     pub fn all(&self) -> &[Item] {

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use domain::customer::{CustomerRecord, is_phone};
+use domain::customer::{CustomerRecord, is_phone, phones_in};
 use domain::loyalty::phone;
 use domain::mail::is_address;
 use domain::money::Money;
@@ -38,7 +38,11 @@ pub(crate) fn propose_columns(report: &mut ImportReport) {
     let has_any = |report: &ImportReport, fields: &[&str]| fields.iter().any(|field| report.has_or_asks(field));
 
     propose(report, "email", report.unknown_columns(is_address));
-    propose(report, "phone", candidates(report, |text| text.len() >= 9 && is_phone(text.trim_start_matches('\''))));
+    propose(
+        report,
+        "phone",
+        candidates(report, |text| phones_in(text).iter().any(|number| number.len() >= 9 && !is_moment(text))),
+    );
     let is_street =
         |text: &str| text.contains(char::is_numeric) && text.split(' ').count() >= 3 && !text.contains([':', '@']);
     propose(report, "address", report.unknown_columns(|text| is_street(text) && text.contains(char::is_alphabetic)));
@@ -65,6 +69,10 @@ pub(crate) fn propose_columns(report: &mut ImportReport) {
             report.ask_about_missing("name", &candidates(report, is_name));
         }
     }
+}
+
+fn is_moment(text: &str) -> bool {
+    text.contains(':') || cell::date(text, cell::DateOrder::DayFirst).is_ok()
 }
 
 fn has_balance(report: &ImportReport) -> bool {

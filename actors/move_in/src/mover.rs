@@ -196,7 +196,7 @@ impl<'a> Mover<'a> {
         self.put_store_prices(state, &items).await?;
         self.move_customers(state).await?;
         for file in state.waiting(FileKind::Sales) {
-            let context = desk.sales_context(&stores, &taxes);
+            let context = desk.sales_context(&items, &stores, &taxes);
             self.import(SalesImporter { context, mover: Some(self) }, file, WorkStage::Sales).await?;
         }
         let linked_pictures = self.move_pictures(state, items).await?;
@@ -327,16 +327,14 @@ impl<'a> Mover<'a> {
     }
 
     pub(crate) async fn store_history(&self, sales: SalesOfFile) -> Result<(), FlowError> {
-        let SalesOfFile { tally, has_own_rates, spool, .. } = sales;
+        let SalesOfFile { tally, usual_rate, spool, .. } = sales;
         let Some(mut spool) = spool else { return Ok(()) };
         let mut namer = {
             let found = self.found.borrow();
-            let own_rates =
-                || OwnRates { classes: found.taxes.classes.clone(), usual: found.items.usual_rate(&found.taxes) };
             SaleNamer {
                 items: found.items.clone(),
                 customers: found.customers.clone(),
-                own_rates: has_own_rates.then(own_rates),
+                own_rates: usual_rate.map(|usual| OwnRates { classes: found.taxes.classes.clone(), usual }),
                 without_item: self.words.tr("move-without-item"),
                 spellings: HashMap::new(),
                 unknown_codes: HashMap::new(),

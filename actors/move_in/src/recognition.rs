@@ -10,11 +10,11 @@ use serde::{Deserialize, Serialize};
 use sheets::{Row, Sheet, SheetOptions};
 
 use crate::opening_stock::STOCK;
-use crate::sales::SALES;
+use crate::sales::{SALES, is_date};
 
 const RECEIPT_SIGNS: &str = "receipt*|transaction id|transaction no|transaction number|invoice*|order id|order no|\
     order number|sale id|sales id|ticket*|bill no|lineitem*|line type|payment type|payment method|tender*|\
-    *номер чека|чек|numéro de reçu|número de recibo|id de transacción|belegnummer|bonnummer";
+    *номер чека|чек|numéro de reçu|número de recibo|id de transacción|belegnummer|bonnummer|kvitt*nummer";
 /// Only reports of sales have these, and they may have no dates.
 const SOLD_SIGNS: &str = "gross sales|net sales|total collected|sold|items sold|units sold|qty sold|quantity sold";
 const PERSON_SIGNS: &str = "*email*|e-mail*|*phone*|mobile*|first name|last name|given name|surname|customer*|\
@@ -62,9 +62,12 @@ fn is_heading(text: &str) -> bool {
 /// The file is no table, or has nothing below its header.
 pub(crate) fn kind_of(file: File) -> Result<Option<FileKind>, ValidationError> {
     let mut sheet = Sheet::read(file, &SheetOptions::default(), &is_heading)?;
-    let has_rows = sheet.next_row(&mut Row::default())?;
+    let mut first = Row::default();
+    let has_rows = sheet.next_row(&mut first)?;
     require!(has_rows || !sheet.other_worksheets().is_empty(), "", "move-no-rows");
-    Ok(kind_of_header(sheet.header()))
+    // No list of goods or people begins with a date, whatever its headings seem to say.
+    let begins_with_date = (0..2).map(|at| first.cell(at)).any(|text| text.contains(['-', '/']) && is_date(text));
+    Ok(kind_of_header(sheet.header()).filter(|kind| *kind == FileKind::Sales || !begins_with_date))
 }
 
 fn kind_of_header(header: &[String]) -> Option<FileKind> {
@@ -77,7 +80,7 @@ fn kind_of_header(header: &[String]) -> Option<FileKind> {
     let has_price = count(PRICE_SIGNS) > count(COST_PRICES);
     let is_of_people = count(PERSON_SIGNS) > count(GOODS_SIGNS);
 
-    let is_charged = has_sums || has_price;
+    let is_charged = has_sums || has_price || sales_fields.contains(&"quantity");
     let is_listing = stock_fields.contains(&"cost") || count("*stock*|*on hand*|*inventory*") > 0;
     if count(SOLD_SIGNS) > 0 && (has_date || !has_price)
         || has_date && is_charged && count(RECEIPT_SIGNS) > 0

@@ -14,14 +14,16 @@ use domain::money::Money;
 use domain::receipt::PriceVat;
 use domain::validation::ValidationError;
 use domain::validation_error;
+use domain::vat::VatRate;
 use imports::{FlowError, ImportKind, ImportReport, ImportTable, Importer, TotalCheck, UploadedFile};
 use runtime::clock::Clock;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
-use trade::past::PastReceipt;
+use trade::past::{PastLine, PastReceipt};
 
 use self::amounts::SettledReceipt;
 use self::columns::SalesColumns;
+pub(crate) use self::columns::is_date;
 use self::rows::{RawReceipt, ReceiptGrouper, RowMeaning, SaleAmount};
 use self::scan::FileHabits;
 use self::spool::SalesSpool;
@@ -34,6 +36,8 @@ use crate::worker::WorkProgress;
 
 pub(crate) static SALES: ImportKind = ImportKind::new("sales", &crate::TEXTS, include_str!("sales-columns.txt"));
 
+const EXAMPLES_MAX: u64 = 3;
+
 /// Tills write these for an item that has no variants.
 pub(crate) fn is_variant(option: &str) -> bool {
     !["", "Regular", "Default", "Default Title"].contains(&option)
@@ -44,6 +48,8 @@ pub(crate) struct SalesContext {
     pub(crate) stores: StoreChoices,
     pub(crate) clock: Clock,
     pub(crate) prices: PriceVat,
+    /// It is for goods that are none of our items, and is `None` while the business has no items and no taxes.
+    pub(crate) usual_rate: Option<VatRate>,
     pub(crate) progress: watch::Sender<WorkProgress>,
 }
 
@@ -58,8 +64,8 @@ pub(crate) struct OldSale {
 pub(crate) struct SalesOfFile {
     pub(crate) tally: ContentTally,
     pub(crate) sample: ProofSample,
-    /// The file names no tax, and the owner has said that each item's own is in its amounts.
-    pub(crate) has_own_rates: bool,
+    /// The file names no tax, and the owner has said that each item's own is in its amounts. Other goods have this one.
+    pub(crate) usual_rate: Option<VatRate>,
     pub(crate) spool: Option<SalesSpool>,
 }
 
@@ -104,7 +110,7 @@ fn read(
     let mut sales = SalesOfFile {
         tally: ContentTally::new(MovedContent::Sales, FileAndOurs::default()),
         sample: ProofSample::default(),
-        has_own_rates: false,
+        usual_rate: None,
         spool: scratch.map(|folder| SalesSpool::new(&folder)).transpose().map_err(unreadable)?,
     };
     let mut sheet = table.sheet;
@@ -116,7 +122,7 @@ fn read(
         return Ok(sales);
     }
 
-    sales.has_own_rates = habits.has_own_rates;
+    sales.usual_rate = habits.usual_rate;
     let mut sums = FileAndOurs::<Money>::default();
     let mut grouper = ReceiptGrouper::new(&columns, &habits, context, sheet.decimals());
     let mut row = sheets::Row::default();
@@ -147,6 +153,16 @@ fn read(
     Ok(sales)
 }
 
+/// Nobody has seen this till's files before, so the owner is shown what we make of them.
+fn described(receipt: &PastReceipt) -> String {
+    let line = |line: &PastLine| {
+        let name = if line.name.is_empty() && receipt.has_items() { &line.code } else { &line.name };
+        format!("{} × {name:.24} {}", line.quantity, line.total)
+    };
+    let lines = Vec::from_iter(receipt.lines.iter().take(3).map(line)).join(", ");
+    format!("{} · {} · {} ({}) · {lines}", receipt.at.format("%F %R"), receipt.number, receipt.charged(), receipt.tax())
+}
+
 impl SalesOfFile {
     fn take(
         &mut self,
@@ -166,6 +182,7 @@ impl SalesOfFile {
             self.tally.leave_out("cancelled", 1, stated);
             return Ok(());
         }
+        self.tally.leave_out("voided-lines", raw.voided_lines, Money::ZERO);
         self.tally.leave_out("tips", u64::from(!tips.is_zero()), tips);
         self.tally.leave_out("gift-cards", u64::from(!gift_cards.is_zero()), gift_cards);
         if sale.lines.iter().all(|line| line.total.is_zero() && line.regular.is_zero()) {
@@ -179,6 +196,10 @@ impl SalesOfFile {
         if !unexplained.is_zero() {
             report.warn("other-total", "", format_args!("{} ({unexplained})", sale.number));
             report.flag(raw.line);
+        }
+
+        if report.system.is_none() && self.tally.count.ours < EXAMPLES_MAX {
+            report.warn("unknown-till", "", described(&sale));
         }
 
         sums.in_file += stated;

@@ -76,13 +76,28 @@ pub(crate) struct FilePart {
 }
 
 impl FilePart {
-    fn of(file: &MoveFile, report: ImportReport, tally: ContentTally) -> FilePart {
+    fn of(file: &MoveFile, mut report: ImportReport, mut tally: ContentTally) -> FilePart {
+        if let Some(example) = doubtful_letters(&report) {
+            report.warn("guessed-encoding", "", example);
+            tally.warnings += 1;
+        }
         FilePart { file: file.id.clone(), is_stock_of_items: false, report: Some(report), tally }
     }
 
     pub(crate) fn is_ready(&self) -> bool {
         self.report.as_ref().is_none_or(|report| report.phase == FilePhase::Previewed)
     }
+}
+
+/// Returns a cell with letters that depend on the encoding, if that was only guessed.
+fn doubtful_letters(report: &ImportReport) -> Option<String> {
+    let is_guessed = report.source.starts_with("CSV") && !report.source.contains("UTF");
+    let mut cells = (0..report.columns.all.len()).flat_map(|at| report.first_values(at));
+    let has_own_letters = |text: &&str| text.chars().any(|letter| !letter.is_ascii() && letter.is_alphabetic());
+    cells
+        .find(has_own_letters)
+        .filter(|_| is_guessed && report.options.sheet_options().encoding.is_none())
+        .map(str::to_owned)
 }
 
 struct SurveyedSales {
@@ -164,11 +179,12 @@ impl MoveDesk {
         OpeningContext { items: items.clone(), stores: stores.clone(), item_rows: rows.map(Arc::new), currency }
     }
 
-    pub(crate) fn sales_context(&self, stores: &StoreChoices, taxes: &TaxRules) -> SalesContext {
+    pub(crate) fn sales_context(&self, items: &ItemLookup, stores: &StoreChoices, taxes: &TaxRules) -> SalesContext {
         SalesContext {
             stores: stores.clone(),
             clock: self.clock.clone(),
             prices: taxes.price_vat,
+            usual_rate: items.usual_rate(taxes),
             progress: self.progress.clone(),
         }
     }
@@ -225,7 +241,7 @@ impl MoveDesk {
         let of_chain = taxes.get(&None).cloned().unwrap_or_default();
         let mut sales = Vec::new();
         for file in state.waiting(FileKind::Sales) {
-            sales.push(self.survey_sales(file, self.sales_context(&stores, &of_chain), earlier).await?);
+            sales.push(self.survey_sales(file, self.sales_context(&items, &stores, &of_chain), earlier).await?);
         }
         parts.extend(sales.iter().map(|sales| sales.part.clone()));
         let sources = Arc::new(sources);
@@ -269,7 +285,8 @@ impl MoveDesk {
         earlier: Option<&FileSurvey>,
     ) -> Result<Arc<SurveyedSales>, FlowError> {
         let business = datasets::version(&self.database.reader, BUSINESS).await?;
-        let basis = format!("{} {:?} {:?} {:?} {business}", file.id, file.options, context.stores, context.prices);
+        let SalesContext { stores, prices, usual_rate, .. } = &context;
+        let basis = format!("{} {:?} {stores:?} {prices:?} {usual_rate:?} {business}", file.id, file.options);
         if let Some(same) = earlier.iter().flat_map(|survey| &survey.sales).find(|sales| sales.basis == basis) {
             return Ok(same.clone());
         }

@@ -73,7 +73,7 @@ impl ContentTally {
 
     /// Takes the counts of an import whose rows are the things that it brings.
     pub(crate) fn of_rows(content: MovedContent, report: &ImportReport) -> ContentTally {
-        let joined = count_of(report, &["joined"]);
+        let joined = count_of(report, &["joined", "repeated"]);
         let count = FileAndOurs { in_file: report.rows + joined, ours: report.new + report.updated + report.unchanged };
         ContentTally { joined, ..ContentTally::new(content, count) }.with_troubles_of(report)
     }

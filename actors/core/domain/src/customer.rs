@@ -33,6 +33,13 @@ pub fn is_id(number: &str) -> bool {
     number.strip_prefix(ID_PREFIX).is_some_and(is_random_part)
 }
 
+/// Returns the phones in a text that may have words and several of them, such as "Lan 090 000 0001 / 0240000002".
+pub fn phones_in(text: &str) -> Vec<&str> {
+    let is_of_phone = |sign: char| sign.is_ascii_digit() || "+()-. \u{a0}".contains(sign);
+    let parts = text.split(|sign| !is_of_phone(sign)).map(|part| part.trim_matches([' ', '\u{a0}', '-', '.']));
+    parts.filter(|part| is_phone(part)).collect()
+}
+
 /// Tells whether a contact may have this text as a phone: enough digits, and only punctuation between them.
 pub fn is_phone(number: &str) -> bool {
     phone::is_dialable(number) && phone::digits(number).is_some() && !is_id(number) && number.len() <= PHONE_CHARS_MAX

@@ -3,7 +3,10 @@
 use std::io::Read;
 
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
-use encoding_rs::{Encoding, IBM866, KOI8_U, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1251};
+use encoding_rs::{
+    Encoding, IBM866, KOI8_U, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_874, WINDOWS_1251, WINDOWS_1253, WINDOWS_1255,
+    WINDOWS_1256, WINDOWS_1258,
+};
 use encoding_rs_io::DecodeReaderBytesBuilder;
 
 /// Bytes of non-ASCII words that are enough to tell an encoding.
@@ -71,6 +74,10 @@ impl Sample {
         let is_enough = bytes.iter().filter(|byte| !byte.is_ascii()).count() >= STATISTICS_BYTES_MIN;
         // Names with "ñ" look Polish to the detector, so another Latin code page must win clearly.
         let is_western = !is_enough || !is_non_latin(&bytes);
+        let unbiased = is_enough.then(|| detector.guess(None, Utf8Detection::Deny));
+        if unbiased == Some(WINDOWS_1258) {
+            return WINDOWS_1258;
+        }
         let guess = detector.guess(is_western.then_some(b"fr"), Utf8Detection::Deny);
         // The detector is made for prose. It misreads a few words, and takes names in capitals for KOI8 or Greek.
         if !is_non_latin(&bytes) || (is_enough && !guess.is_single_byte()) {
@@ -78,11 +85,12 @@ impl Sample {
         }
 
         let pages = [(KOI8_U, -KOI8_HANDICAP), (IBM866, 0), (WINDOWS_1251, 0)].into_iter();
-        let best = pages.max_by_key(|(page, head_start)| {
-            let (text, ..) = page.decode(&bytes);
-            cyrillic_score(&text) + head_start
-        });
-        best.map_or(guess, |(page, _)| page)
+        let scored = pages.map(|(page, head_start)| (cyrillic_score(&page.decode(&bytes).0) + head_start, page));
+        let Some((score, best)) = scored.max_by_key(|(score, _)| *score) else { return guess };
+        // Real Cyrillic scores about two for a letter, and other scripts that are read as it far less.
+        let is_gibberish = score < bytes.iter().filter(|byte| !byte.is_ascii()).count() as i32;
+        let other_scripts = [WINDOWS_874, WINDOWS_1253, WINDOWS_1255, WINDOWS_1256];
+        unbiased.filter(|page| is_gibberish && other_scripts.contains(page)).unwrap_or(best)
     }
 }
 

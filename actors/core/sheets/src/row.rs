@@ -57,6 +57,11 @@ impl Row {
         Ok(())
     }
 
+    /// Tells whether a CSV row has fewer cells than the header has names.
+    pub fn is_narrow(&self) -> bool {
+        self.header_widths.is_some_and(|(named, _)| self.width < named)
+    }
+
     pub(crate) fn is_empty(&self) -> bool {
         self.spans.is_empty()
     }

@@ -472,6 +472,7 @@ impl DraftReader {
         }
 
         let parent_name = self.parent_of(row).map(|product| product.name.clone());
+        let parent_name = parent_name.or_else(|| self.exports.clover_product(&self.layout));
         draft.variant = self.variants.read(&self.layout, row, parent_name.as_deref().or(draft.cell("name")));
 
         let options = variant_options(&self.layout, row);

@@ -91,6 +91,7 @@ pub(super) fn variant_options(layout: &ImportLayout, row: &Row) -> String {
     match layout.system {
         // The name of a variation sums up its options.
         Some(SUMUP) if !layout.text(row, "option").is_empty() => options.truncate(1),
+        Some(CLOVER) => options.retain(|option| !name.contains(option)),
         Some(MOYSKLAD) if name.ends_with(')') && options.iter().all(|option| name.contains(option)) => options.clear(),
         _ => (),
     }
@@ -178,7 +179,10 @@ impl ExportTranslator {
         match layout.system {
             Some(LIGHTSPEED) => translate_lightspeed(draft),
             Some(VEND) => self.translate_vend(layout, row, draft)?,
-            Some(CLOVER) => translate_clover(layout, row, draft),
+            Some(CLOVER) => {
+                translate_clover(layout, row, draft);
+                self.join_clover_variant(layout, row, draft);
+            }
             Some(WIX) => self.translate_wix(layout, row, draft)?,
             Some(PRESTASHOP) => self.translate_prestashop(draft),
             Some(SUMUP) => {
@@ -259,6 +263,22 @@ impl ExportTranslator {
         }
     }
 
+    /// A product names an attribute and has no price. Its variants follow it, and have its group and taxes.
+    fn join_clover_variant(&mut self, layout: &ImportLayout, row: &Row, draft: &mut ItemDraft) {
+        if !layout.text(row, "option").is_empty() {
+            self.join_product_above(draft);
+        } else {
+            let is_product = !layout.text(row, "option_name").is_empty() && layout.text(row, "price").is_empty();
+            self.product = is_product.then(|| ProductRow::of(draft, false));
+        }
+    }
+
+    /// Clover's variants have names of their own, and only the row above them has their product's.
+    pub(super) fn clover_product(&self, layout: &ImportLayout) -> Option<String> {
+        let cells = &self.product.as_ref().filter(|_| layout.system == Some(CLOVER))?.cells;
+        cells.iter().find(|(column, _)| *column == "name").map(|(_, name)| name.clone())
+    }
+
     /// PrestaShop stores prices with six decimals and shows them rounded.
     fn translate_prestashop(&self, draft: &mut ItemDraft) {
         rewrite(draft, "group", |categories| first_of(categories, ','));
@@ -274,8 +294,8 @@ impl ExportTranslator {
         rewrite(draft, "unit", |unit| unit.trim_end_matches('.').rsplit('.').next().unwrap_or(unit));
         let name = layout.text(row, "name");
         let has_option = layout.places.iter().any(|(field, at)| *field == "option" && !row.cell(*at).is_empty());
-        let is_same_product = name.is_empty() || self.product.as_ref().is_some_and(|product| product.has_name(name));
-        if has_option && is_same_product {
+        let is_same_product = self.product.as_ref().is_some_and(|product| product.has_name(name));
+        if name.is_empty() || has_option && is_same_product {
             self.join_product_above(draft);
             return;
         }
@@ -322,7 +342,11 @@ fn translate_lightspeed(draft: &mut ItemDraft) {
 }
 
 fn translate_clover(layout: &ImportLayout, row: &Row, draft: &mut ItemDraft) {
-    rewrite(draft, "vat", |name| if name.eq_ignore_ascii_case("default") { "yes" } else { name });
+    rewrite(draft, "vat", |name| match name {
+        "NO_TAX_APPLIED" => "none",
+        _ if name.eq_ignore_ascii_case("default") => "yes",
+        _ => name,
+    });
     let price_type = layout.text(row, "price_type");
     if price_type.eq_ignore_ascii_case("variable") {
         clear(draft, "price");

@@ -48,7 +48,7 @@ static SYSTEMS: [ForeignSystem; 15] = [
         name: CLOVER,
         signs: &["clover id|non-revenue item"],
         columns: "code: sku\nspare_code: clover id\nbarcodes: product code\nunit: price unit\nprice_type: price type\n\
-                  vat: tax rates\ntaxable: default tax rates",
+                  vat: tax rates\ntaxable: default tax rates\noption_name: variant attribute\noption: variant option",
         misleading: &[],
     },
     ForeignSystem {

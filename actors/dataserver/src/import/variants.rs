@@ -67,7 +67,8 @@ impl OptionColumn {
 
             // Wix has the option's type between its name and its value.
             let mut before = (value_at.saturating_sub(2)..value_at).rev();
-            let name_at = before.find(|at| report.columns.is_free(*at) && is_name_heading(&keys[*at]));
+            let is_named = |at: usize| report.columns.all[at].field == Some("option_name") && at + 1 == value_at;
+            let name_at = before.find(|at| is_named(*at) || report.columns.is_free(*at) && is_name_heading(&keys[*at]));
             if let Some(at) = name_at {
                 report.columns.all[at].field = Some("option_name");
             }

@@ -219,3 +219,21 @@ async fn doubtful_rows_are_still_refused() {
     })
     .await;
 }
+
+#[tokio::test]
+async fn variants_of_clover_and_sumup_take_what_the_row_above_them_says() {
+    imports_as(
+        "Clover ID,Name,Price,Price Type,SKU,Categories,Tax Rates,Variant Attribute,Variant Option\n\
+         A1,Vino,,,,Wine,Liquor 9%,Colour,\nA2,Vino Red,13.99,Fixed,1001,,,,Red\nA3,Vino White,12.99,Fixed,1002,,,,White\n\
+         A4,Ice,2.00,Fixed,1003,,NO_TAX_APPLIED,,\n",
+        &["1001|Vino Red|13.99|9|pc|Wine|", "1002|Vino White|12.99|9|pc|Wine|", "1003|Ice|2.00|none|pc||"],
+        &["skipped: 2"],
+    )
+    .await;
+    imports_as(
+        "Item name,Variations,Price,Tax rate (%),SKU,Variant id (Do not change)\nJug,,,19.00,,\n,,5.95,,J1,v1\n,printed,17.95,,J2,v2\n",
+        &["J1|Jug|5.95|19|pc||", "J2|Jug, printed|17.95|19|pc||"],
+        &["skipped: 2"],
+    )
+    .await;
+}

@@ -22,10 +22,12 @@ import-tax-included-no = No, it came on top
 import-ask-own-rates = The file names no tax. Was there tax in its amounts?
 import-own-rates-yes = Yes, at each item’s rate
 import-own-rates-no = No, count them without tax
+import-ask-usual-rate = You have no items or taxes yet. Which rate was in these amounts? If there were several, add your items first.
 
 ## Warnings and remarks. Examples follow each.
 import-note-odd-amounts = Receipts whose amount after the discount is not the amount before it less the discount; check what these columns mean ({ $count })
 import-note-no-numbers = No column has the receipt’s number, so each row counts as a receipt
+import-note-unknown-till = We do not know this till. Check these first receipts against it: the time, the number, the total (with its tax) and the lines
 import-note-other-total = Receipts whose total is not the sum of their lines; the rest is kept as a charge without an item ({ $count })
 import-note-rows-apart = Receipts whose rows stand apart were put together ({ $count })
 import-note-total-rows = Rows of totals were skipped ({ $count })

@@ -163,6 +163,10 @@ move-left-cancelled = { $n ->
     [one] One cancelled receipt
    *[other] { $count } cancelled receipts
 }
+move-left-voided-lines = { $n ->
+    [one] One voided line
+   *[other] { $count } voided lines
+}
 move-left-no-money = { $n ->
     [one] One receipt for nothing
    *[other] { $count } receipts for nothing

@@ -132,6 +132,7 @@ move-left-with-bad-row = { $n ->
 move-left-cancelled = { $n ->
    *[other] Отменённых чеков: { $count }
 }
+move-left-voided-lines = Отменённых строк: { $count }
 move-left-no-money = { $n ->
    *[other] Чеков на ноль: { $count }
 }

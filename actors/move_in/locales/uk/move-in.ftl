@@ -132,6 +132,7 @@ move-left-with-bad-row = { $n ->
 move-left-cancelled = { $n ->
    *[other] Скасованих чеків: { $count }
 }
+move-left-voided-lines = Скасованих рядків: { $count }
 move-left-no-money = { $n ->
    *[other] Чеків на нуль: { $count }
 }

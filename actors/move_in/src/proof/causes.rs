@@ -119,8 +119,11 @@ fn new_item(lines: &[ChargedLine<'_>], rules: &ProofRules<'_>) -> Option<ItemFix
     let name = if latest.past.name.is_empty() { &latest.past.code } else { &latest.past.name };
     let code = if latest.past.code.is_empty() { name } else { &latest.past.code };
     let taxed = Vec::from_iter(lines.iter().copied().filter(|line| line.receipt.tax_detail != TaxDetail::Unknown));
-    let rate =
-        if taxed.is_empty() { rules.items.usual_rate(rules.taxes) } else { tax_causes::charged_rate(&taxed, rules) };
+    let rate = if taxed.is_empty() {
+        rules.items.usual_rate(rules.taxes).unwrap_or(VatRate::None)
+    } else {
+        tax_causes::charged_rate(&taxed, rules)
+    };
     let change = ItemCorrection::Add {
         name: name.clone(),
         price: latest.unit_price(rules.taxes.price_vat),

@@ -251,7 +251,7 @@ pub(super) fn settle(raw: &RawReceipt, habits: &FileHabits, store: &str) -> Sett
             true if has_line_taxes || exact.len() == 1 => TaxDetail::OfLines,
             true => TaxDetail::OfReceipt,
         },
-        is_tax_in_prices: is_tax_in_prices || habits.has_own_rates,
+        is_tax_in_prices: is_tax_in_prices || habits.usual_rate.is_some(),
         lines,
     };
     let refunded = of_all_rows(Refunded).abs().min(sale.charged().max(Money::ZERO));

@@ -8,7 +8,7 @@ use rust_decimal::Decimal;
 use sheets::cell::{self, DateOrder};
 use sheets::{Row, key};
 
-use super::rows::{SaleAmount, split_moment};
+use super::rows::{SaleAmount, split_moment, time_of_day};
 use super::{SALES, SalesContext};
 
 pub(super) const SHOPIFY: &str = "Shopify";
@@ -62,7 +62,7 @@ pub(super) fn text_at(row: &Row, column: Option<usize>) -> &str {
     column.map_or("", |at| row.cell(at))
 }
 
-fn is_date(text: &str) -> bool {
+pub(crate) fn is_date(text: &str) -> bool {
     cell::date(split_moment(text).date, DateOrder::DayFirst).is_ok()
 }
 
@@ -90,10 +90,16 @@ fn propose(report: &mut ImportReport) -> Result<(), ValidationError> {
     let words = report.unknown_columns(|text| text.contains(char::is_alphabetic) && !is_date(text));
     let has_fractions = |at: &usize| report.first_values(*at).iter().any(|text| text.contains(['.', ',']));
     let fractions = Vec::from_iter(numbers.iter().copied().filter(has_fractions));
-    let has_items = report.columns.has("name") || report.columns.has("code");
+    let is_filled = |field| report.columns.of(field).is_some_and(|at| !report.first_values(at).is_empty());
+    let has_items = is_filled("name") || is_filled("code");
+    let is_of_lines = report.columns.has("quantity") || report.columns.has("variant");
+    let times = report.unknown_columns(|text| text.contains(':') && time_of_day(text).is_some());
+    let lacks_times =
+        report.columns.of("date").is_some_and(|at| report.first_values(at).iter().all(|text| !text.contains(':')));
     let wanted = [
         ("number", marks, true),
-        ("name", words, !has_items),
+        ("time", times, lacks_times),
+        ("name", words, !has_items || is_of_lines),
         ("quantity", numbers, has_items),
         ("tax", fractions.clone(), !report.columns.has("tax_rate")),
         ("total", fractions, !report.columns.has("net") && !report.columns.has("gross")),
@@ -125,7 +131,7 @@ fn find_total_named_gross(table: &ImportTable, report: &mut ImportReport) {
 /// As the amount after discount, it makes the scan ask.
 fn doubt_total_beside_tax(table: &ImportTable, context: &SalesContext, report: &mut ImportReport) {
     let columns = &report.columns;
-    let Some(total) = columns.of("total").filter(|at| !columns.all[*at].is_chosen) else { return };
+    let Some(total) = columns.of("total") else { return };
     if report.system.is_some() || columns.has("net") || !columns.has("tax") && !columns.has("tax_rate") {
         return;
     }
@@ -137,7 +143,10 @@ fn doubt_total_beside_tax(table: &ImportTable, context: &SalesContext, report: &
         Some(figure(row, "total")? <= listed)
     };
     let verdicts = Vec::from_iter(table.first_rows.iter().filter_map(is_listed));
-    let is_vague = SALES.headings().meaning(&columns.all[total].name).is_some_and(|meaning| meaning.weakness > 0);
+    let is_vague = SALES
+        .headings()
+        .meaning(&columns.all[total].name)
+        .is_none_or(|meaning| meaning.weakness > 0 || meaning.field != Some("total"));
     let is_doubtful = if verdicts.is_empty() {
         is_vague
     } else {

@@ -101,6 +101,7 @@ pub(super) struct RawReceipt {
     /// It has the amounts that are stated for the whole receipt.
     pub(super) head: RowAmounts,
     pub(super) lines: Vec<RawLine>,
+    pub(super) voided_lines: u64,
     /// One of its rows cannot be read.
     pub(super) is_bad: bool,
 }
@@ -119,7 +120,7 @@ pub(super) fn split_moment(text: &str) -> MomentParts<'_> {
 }
 
 /// Reads "21:30", "9:30:09 PM" or "13:27:44.120 +0100". An offset is that of the shop, and is dropped.
-fn time_of_day(text: &str) -> Option<NaiveTime> {
+pub(super) fn time_of_day(text: &str) -> Option<NaiveTime> {
     let digits_end = text.find(|sign: char| !sign.is_ascii_digit() && sign != ':').unwrap_or(text.len());
     let rest = text[digits_end..].trim_start_matches(|sign: char| sign == '.' || sign.is_ascii_digit()).trim_start();
     let letters = String::from_iter(rest.chars().filter(|sign| !". \u{a0}".contains(*sign)).take(2)).to_lowercase();
@@ -301,16 +302,20 @@ impl<'a> ReceiptGrouper<'a> {
         receipt.origin = short_text(if register.is_empty() { &receipt.place } else { register });
         let clues = columns.customer.iter().map(|at| row.cell(*at)).filter(|text| !text.is_empty());
         receipt.customer = clues.map(|clue| short_text(clue.strip_suffix(".0").unwrap_or(clue))).collect();
-        let is_cancelled =
-            |text: &str| text.len() >= 6 && text.contains(char::is_numeric) || cell::flag(text) == Ok(true);
-        let is_cancelled =
-            columns.cancelled.iter().map(|at| row.cell(*at)).any(|text| !text.is_empty() && is_cancelled(text));
-        receipt.meaning = if is_cancelled { RowMeaning::LeaveOut } else { self.meaning(row).unwrap_or_default() };
+        receipt.meaning = self.meaning(row).unwrap_or_default();
         cell::require_currency(text_at(row, columns.currency), self.currency).map_err(|it| it.within("currency", ""))
     }
 
     fn meaning(&self, row: &Row) -> Option<RowMeaning> {
-        self.columns.statuses.iter().filter_map(|at| self.habits.words.get(row.cell(*at))).copied().max()
+        let of_mark = |text: &str| match cell::flag(text) {
+            _ if text.is_empty() => None,
+            Ok(false) => Some(RowMeaning::Sale),
+            Ok(true) => Some(RowMeaning::LeaveOut),
+            // It is the moment of the cancelling.
+            Err(_) => (text.len() >= 6 && text.contains(char::is_numeric)).then_some(RowMeaning::LeaveOut),
+        };
+        let marks = self.columns.cancelled.iter().filter_map(|at| of_mark(row.cell(*at)));
+        self.columns.statuses.iter().filter_map(|at| self.habits.words.get(row.cell(*at))).copied().chain(marks).max()
     }
 
     fn figure(
@@ -343,7 +348,11 @@ impl<'a> ReceiptGrouper<'a> {
 
     fn read_row(&mut self, row: &Row, is_first: bool, receipt: &mut RawReceipt) -> Result<(), ValidationError> {
         let columns = self.columns;
-        row.check_width()?;
+        // Vend leaves the last cells out of the rows that are no lines.
+        let is_short_on_purpose = columns.line_type.is_some() && row.is_narrow();
+        if !is_short_on_purpose {
+            row.check_width()?;
+        }
         let line_type = columns.line_type.map(|at| sheets::key(row.cell(at)));
         if line_type.as_ref().is_some_and(|kind| !["sale", "saleline"].contains(&kind.as_str())) {
             return Ok(());
@@ -371,6 +380,7 @@ impl<'a> ReceiptGrouper<'a> {
         require!(receipt.lines.len() < LINES_MAX, "number", "move-many-lines", max = LINES_MAX);
         let meaning = self.meaning(row).unwrap_or(receipt.meaning);
         if meaning == RowMeaning::LeaveOut && receipt.meaning != RowMeaning::LeaveOut {
+            receipt.voided_lines += 1;
             return Ok(());
         }
         if meaning != RowMeaning::LeaveOut
@@ -379,11 +389,12 @@ impl<'a> ReceiptGrouper<'a> {
             && !is_first
         {
             // Only the lines before this one were voided.
-            receipt.lines.clear();
+            receipt.voided_lines += std::mem::take(&mut receipt.lines).len() as u64;
             receipt.meaning = meaning;
         }
-        let variant = Some(text_at(row, columns.variant)).filter(|variant| is_variant(variant));
+        let mut variant = Some(text_at(row, columns.variant)).filter(|variant| is_variant(variant));
         let name = text_at(row, columns.name);
+        let name = variant.take_if(|_| name.is_empty()).unwrap_or(name);
         let is_tip =
             text_at(row, columns.code).is_empty() && TIP_LINES.iter().any(|tip| name.eq_ignore_ascii_case(tip));
         if is_tip && amounts.get(SaleAmount::Tip).is_none() {

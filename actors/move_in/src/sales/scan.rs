@@ -6,6 +6,7 @@ use chrono::Datelike;
 use domain::receipt::PriceVat;
 use domain::require;
 use domain::validation::ValidationError;
+use domain::vat::VatRate;
 use imports::{ImportQuestion, ImportReport, heading_key, matches_pattern};
 use sheets::cell::{self, DateOrder};
 use sheets::{Row, Sheet};
@@ -21,6 +22,7 @@ pub(super) const PROGRESS_ROWS: u64 = 8_192;
 const RECEIPTS_MAX: usize = 3_000_000;
 /// A column with more different words is no status.
 const WORDS_MAX: usize = 24;
+const COMMON_RATES: &str = "5 7 8 8.1 10 12 13 15 16 18 19 20 21 22 23 24 25 25.5 27";
 const COUNTED: &str = "sale|sales|payment|paid|closed|complete*|partially*|pending|authori*ed|processing|fulfilled|shipped|\
     delivered|success*|approved|settled|done|finished|onaccount*|layby closed|dispatched*|picked up*|продажа|продаж|\
     закрыт|закрито|оплачен*|venta|cerrado|pago|pagado|completad*|vente|fermé";
@@ -51,7 +53,8 @@ pub(super) struct FileHabits {
     /// It counts for a receipt whose total does not show whether its prices have the tax in them.
     pub(super) is_tax_in_prices: bool,
     pub(super) names_tax: bool,
-    pub(super) has_own_rates: bool,
+    /// See [`super::SalesOfFile::usual_rate`].
+    pub(super) usual_rate: Option<VatRate>,
 }
 
 #[derive(Default)]
@@ -150,6 +153,14 @@ fn ask_yes_or_no(key: &str, report: &mut ImportReport, assumed: Option<&str>) ->
     report.ask(question.assuming(assumed).remembered()).as_deref() == Some("yes")
 }
 
+fn ask_for_rate(report: &mut ImportReport) -> Option<VatRate> {
+    let mut question = ImportQuestion::new("usual-rate", SALES.text("import-ask-usual-rate"));
+    for percent in COMMON_RATES.split(' ') {
+        question = question.choice(percent, SALES.phrase(|words| format!("{} %", words.l10n.number(percent))));
+    }
+    report.ask(question)?.parse().ok()
+}
+
 impl FileHabits {
     /// Leaves the sheet before its first row.
     pub(super) fn scan(
@@ -224,7 +235,9 @@ impl FileHabits {
             has_items: columns.has_items(),
             is_tax_in_prices: !has_prices || is_undecided && ask_yes_or_no("tax-included", report, of_square),
             names_tax,
-            has_own_rates: !names_tax && ask_yes_or_no("own-rates", report, is_added),
+            usual_rate: (!names_tax && ask_yes_or_no("own-rates", report, is_added))
+                .then(|| context.usual_rate.or_else(|| ask_for_rate(report)))
+                .flatten(),
             stores: context.stores.assign(&places, report)?,
         })
     }

@@ -14,7 +14,7 @@ Lineitem quantity,Lineitem name,Lineitem price,Lineitem sku,Cancelled at,Refunde
 ";
 const LIGHTSPEED: &str =
     "Date,Receipt Number,Line Type,Quantity,Subtotal,Sales Tax,Discount,Total,Paid,Details,Register,Status,Sku
-2026-03-02 10:00:00,7,Sale,2,18.00,1.67,2.00,19.67,,2 X Cap,Main St,CLOSED,
+2026-03-02 10:00:00,7,Sale,2,18.00,1.67,2.00,19.67,,2 X Cap,Main St,CLOSED
 2026-03-02 10:00:00,7,Sale Line,2,20.00000,1.85000,0,21.85000,,Cap,,,CAP
 2026-03-02 10:00:00,7,Sale Line,-1,-2.00000,-0.18500,0,-2.18500,,Discount,,,vend-discount
 2026-03-02 10:01:00,7,Payment,,,,,,19.67,Cash,,,
@@ -210,5 +210,39 @@ async fn squares_amounts_without_gst_prove_shelf_prices_with_it() {
     let sales = &state["files"][1]["parts"][0];
     assert_eq!(sales["tally"]["value"]["ours"], "32.96");
     assert!(sales["import"]["notes"].to_string().contains("Net Sales: 29.96"), "{sales}");
+    shop.close().await;
+}
+
+#[actix::test]
+async fn an_unknown_tills_voids_times_and_names_are_read_or_asked_about() {
+    let shop = MovingShop::open().await;
+    let sales = "Order #,Order Date,Klokken,SKU,Ret,Beløb,Qty,Tax,Void?,Location\n\
+                 1,2026-05-01,11:13,,Burger,10.00,1,1.00,TRUE,Harbour\n1,2026-05-01,11:13,,Fries,4.00,1,0.40,FALSE,Harbour\n\
+                 2,2026-05-01,15:29,,Soda,2.00,1,0.20,FALSE,Harbour\n2,2026-05-01,15:29,,Steak,30.00,1,3.00,TRUE,Harbour\n";
+    shop.upload("sales.csv", sales).await.unwrap();
+    shop.answer("Beløb", "column:total=#6").await;
+    shop.answer("Klokken", "column:time=#3").await;
+    shop.answer("Ret", "column:name=#5").await;
+    shop.answer("include the tax?", "tax-included=no").await;
+    let page = shop.text(PAGE).await;
+    assert!(page.contains("2 voided lines") && page.contains("One warning"), "{page}");
+    shop.press(&[("do", "move")]).await;
+    assert_eq!(shop.sales("hour").await, ["11 4.40 0.00 0.40", "15 2.20 0.00 0.20"]);
+    shop.close().await;
+}
+
+#[actix::test]
+async fn namesakes_stay_apart_and_a_phone_is_found_among_words() {
+    let shop = MovingShop::open().await;
+    let file = "Customer ID,Name,Phone,Address,Zip\nA1,Ann,,,\nA2,Ann,,,\nA3,Lan,Mrs Lan 212 555 0101,1 High St,'02615\nA4,Bo,0481,,\n";
+    for content in [file.to_owned(), format!("{file}\n")] {
+        shop.upload("customers.csv", content).await.unwrap();
+        shop.html(PAGE).await;
+        shop.press(&[("do", "move")]).await;
+    }
+    let page = shop.text("/accounts/3").await;
+    assert!(page.contains("(212) 555-0101") && page.contains("1 High St, 02615"), "{page}");
+    assert!(shop.text("/accounts/4").await.contains("There are no cards"));
+    assert_eq!(shop.office.get("/accounts/5").await.0, reqwest::StatusCode::NOT_FOUND);
     shop.close().await;
 }

@@ -55,6 +55,7 @@ import-note-opening-points = Opening points
 import-note-balances-ignored = Existing customers whose balance stays as it is
 import-note-balance-unread = This column may hold points or money, and is not read until you say which
 import-note-contact-unread = These cells are left out, because they are too long or are no email address or consent (row: column)
+import-note-phone-unread = These cells have no whole phone number, so the customers come in without it (row: cell)
 import-note-money-blocked = Opening money on blocked cards and accounts, which cannot be spent until they are unblocked
 import-note-money-expired = Opening money on expired gift cards, which is written off at once
 import-note-other-points = The file's total of points is not the sum of its rows

@@ -319,7 +319,8 @@ fn merged<'r>(
         require!(fits, "", "refused-number-taken", number = number, customer = known.owner);
     }
 
-    let by_name = || root.with_name(entry.only_name()?).find(|known| known.has_only_name());
+    let by_name =
+        || root.with_name(entry.only_name()?).filter(|known| known.has_only_name()).nth(entry.namesakes_before);
     let old = old.or_else(|| by_email(root, entry)).or_else(by_name);
 
     let mut new = old.cloned().unwrap_or_else(|| blank(entry, programmes));

@@ -159,9 +159,7 @@ struct CommandCost {
 async fn import_items(folder: &Path, content: String) -> CommandCost {
     let file = folder.join("items.csv");
     std::fs::write(&file, content).expect("the file is written");
-    let settings = folder.join("hq.toml");
-    std::fs::write(&settings, format!("data = {folder:?}\n")).expect("the settings are written");
-    let arguments = ["import", "items", &file.to_string_lossy(), "--config", &settings.to_string_lossy()];
+    let arguments = ["import", "items", &file.to_string_lossy(), "--data", &folder.to_string_lossy()];
 
     let began = Instant::now();
     let mut command = Program::start("hq-node", &arguments, folder.join("import.log"));
@@ -180,7 +178,7 @@ pub(crate) async fn repricing(table: &mut Table) {
     let added = import_items(folder.path(), items_file(count, 0)).await;
     let repriced = import_items(folder.path(), items_file(count, 5)).await;
     let said = std::fs::read_to_string(folder.path().join("import.log")).expect("a log");
-    assert_eq!(said.matches(&format!("{count} changed")).count(), 2, "{said}");
+    assert_eq!(said.matches(&format!("{count} items changed")).count(), 2, "{said}");
 
     let database = scratch::open(folder.path(), "hq.sqlite").await;
     let began = Instant::now();

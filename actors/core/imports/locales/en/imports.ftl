@@ -52,6 +52,7 @@ import-difference = Difference
 import-totals-agree = The totals agree.
 import-totals-accepted = The totals do not agree, and our total counts.
 import-no-total = The file has no total. Compare ours with the paper or the report that it came from.
+import-note-guessed-encoding = The file does not say how its letters are encoded. If this looks wrong, choose another encoding below, or save the file as “CSV UTF-8”
 
 ## Questions and notes. Examples follow each note.
 import-which-column = Which column is “{ $field }”?

@@ -52,6 +52,7 @@ import-difference = Разница
 import-totals-agree = Итоги совпадают.
 import-totals-accepted = Итоги не совпадают, в учёт пойдёт наш итог.
 import-no-total = В файле нет итога. Сверьте наш итог с документом или отчётом, из которого он получен.
+import-note-guessed-encoding = В файле не указана кодировка. Если этот текст выглядит неверно, выберите ниже другую кодировку или сохраните файл как «CSV UTF-8»
 
 ## Questions and notes. Examples follow each note.
 import-which-column = В каком столбце «{ $field }»?

@@ -52,6 +52,7 @@ import-difference = Різниця
 import-totals-agree = Підсумки збігаються.
 import-totals-accepted = Підсумки не збігаються, в облік піде наш підсумок.
 import-no-total = У файлі немає підсумку. Звірте наш підсумок із документом або звітом, з якого його отримано.
+import-note-guessed-encoding = У файлі не вказано кодування. Якщо цей текст має неправильний вигляд, виберіть нижче інше кодування або збережіть файл як «CSV UTF-8»
 
 ## Questions and notes. Examples follow each note.
 import-which-column = У якому стовпці «{ $field }»?

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use chrono::Datelike;
-use domain::customer::{Contact, ContactField, PHONES_MAX, is_phone};
+use domain::customer::{Contact, ContactField, PHONES_MAX, is_phone, phones_in};
 use domain::limits::AMOUNT_MAX;
 use domain::loyalty::phone;
 use domain::money::Money;
@@ -12,7 +12,7 @@ use domain::tender::Wallet;
 use domain::text::is_same_name;
 use domain::validation::{ValidationError, check_amount, is_plain};
 use domain::{require, validation_error};
-use imports::{ImportQuestion, ImportReport, ImportTable, heading_key};
+use imports::{ImportQuestion, ImportReport, ImportTable, heading_key, matches_pattern};
 use messages::v1::exchange::CustomerChange;
 use sheets::{Row, Sheet, cell, excerpt};
 
@@ -29,6 +29,8 @@ use crate::rules::ledger::{Day, NEVER};
 
 /// Most rows of a file; all are held in memory.
 const ROWS_MAX: usize = 100_000;
+/// More people with nothing but one name, such as "Guest", are joined.
+const NAMESAKES_MAX: usize = 50;
 /// No date is shorter than "1/1/26".
 const DATE_BYTES_MIN: usize = 6;
 pub(crate) const FILE_BYTES_MAX: usize = 32 << 20;
@@ -64,6 +66,8 @@ pub(crate) struct CustomerEntry {
     pub(super) numbers: Vec<String>,
     /// An earlier file has brought the row as the customer with this id.
     pub(super) known_id: Option<String>,
+    /// The row has only a name, and so have this many rows before it, which the earlier till took for other people.
+    pub(super) namesakes_before: usize,
     /// Its phones are among `numbers`, and an empty text leaves the stored one. A partner's customer has none, because
     /// the partner expects its own numbers on receipts.
     pub(super) contact: Option<Contact>,
@@ -95,11 +99,11 @@ impl CustomerEntry {
         sheet: &Sheet,
         fields: &[Option<CustomerField>],
         row: &Row,
-        notation: Notation,
+        context: &CustomerFileContext,
         report: &mut ImportReport,
     ) -> Result<CustomerEntry, ValidationError> {
         row.check_width()?;
-        require_currency(sheet, fields, notation, |column| row.cell(column))?;
+        require_currency(sheet, fields, context.notation, |column| row.cell(column))?;
         let mut entry =
             CustomerEntry { row: row.number(), contact: Some(Contact::default()), ..CustomerEntry::default() };
         let has_full_name = fields.contains(&Some(CustomerField::Name));
@@ -121,6 +125,16 @@ impl CustomerEntry {
                 && !(is_part && has_full_name)
             {
                 let heading = &sheet.header()[column];
+                if field == CustomerField::Phone && context.sender == FileSender::Mover {
+                    if !entry.add_phones_in(row.cell(column)) {
+                        report.warn(
+                            "phone-unread",
+                            "",
+                            format_args!("{}: {}", row.number(), excerpt(row.cell(column))),
+                        );
+                    }
+                    continue;
+                }
                 let before = field.is_contact().then(|| entry.contact.clone());
                 let set = entry.set(field, row.cell(column), sheet);
                 match before {
@@ -228,7 +242,7 @@ impl CustomerEntry {
             CustomerField::Email if is_blank(text) => {}
             CustomerField::Email => self.add_text(ContactField::Email, text),
             CustomerField::Company => self.add_text(ContactField::Company, text),
-            CustomerField::Address => self.add_text(ContactField::Address, text),
+            CustomerField::Address => self.add_text(ContactField::Address, text.trim_start_matches('\'')),
             CustomerField::Note => self.add_text(ContactField::Note, text),
             CustomerField::WantsOffers => self.wants_offers = Some(status::has_consented(text)?),
             CustomerField::Birthday => self.birthday = Some(Some(birthday(text, sheet.date_order())?)),
@@ -247,6 +261,16 @@ impl CustomerEntry {
             CustomerField::ValidUntil => self.valid_until = Some(day_of(cell::date(text, sheet.date_order())?)),
         }
         Ok(())
+    }
+
+    /// Takes the phones out of a cell that may have words too. Returns false if it has digits, but no phone.
+    fn add_phones_in(&mut self, text: &str) -> bool {
+        // A spreadsheet may have rounded the number.
+        let intact = cell::code(text).unwrap_or_default();
+        let phones = phones_in(&intact);
+        let added =
+            phones.iter().take(PHONES_MAX).filter(|number| self.add_number(CustomerField::Phone, number).is_ok());
+        added.count() > 0 || !text.contains(char::is_numeric)
     }
 
     fn block_if(&mut self, is_blocked: bool) {
@@ -322,6 +346,8 @@ struct CustomerEntries {
     row_by_email: HashMap<String, u64>,
     /// It has the rows that have only a name.
     row_by_name: HashMap<String, u64>,
+    /// It has the earlier till's ids of the people who have only this name.
+    ids_by_name: HashMap<String, Vec<String>>,
 }
 
 /// The same for all spellings of a number.
@@ -335,12 +361,23 @@ impl CustomerEntries {
         alike.find(|index| self.all[*index].numbers.iter().any(|known| phone::same(known, number)))
     }
 
+    /// Notes which of several people with only this name the row is, by the earlier till's `id`.
+    fn count_namesakes(&mut self, entry: &mut CustomerEntry, id: &str) {
+        let Some(name) = entry.only_name().filter(|_| !id.is_empty()) else { return };
+        let ids = self.ids_by_name.entry(domain::search::fold(name)).or_default();
+        if ids.len() < NAMESAKES_MAX && ids.iter().all(|known| known != id) {
+            entry.namesakes_before = ids.len();
+            ids.push(id.to_owned());
+        }
+    }
+
     /// Joins a row to the earlier one with the same first name and a shared number or mail address, and adds its
     /// balances. A name alone joins only rows without balances. Returns the row if there is none such.
     fn join_duplicate(&mut self, entry: CustomerEntry) -> Option<CustomerEntry> {
         let by_row = |row: &u64| self.all.binary_search_by_key(row, |known| known.row).ok();
         let by_email = || by_row(self.row_by_email.get(&entry.email().to_lowercase())?);
-        let by_name = || by_row(self.row_by_name.get(&domain::search::fold(entry.only_name()?))?);
+        let only_name = entry.only_name().filter(|_| entry.namesakes_before == 0);
+        let by_name = || by_row(self.row_by_name.get(&domain::search::fold(only_name?))?);
         let holders = Vec::from_iter(entry.numbers.iter().filter_map(|number| self.holder(number)));
         let Some(index) = holders.first().copied().or_else(by_email).or_else(by_name) else { return Some(entry) };
         let first = &mut self.all[index];
@@ -403,7 +440,7 @@ impl CustomerEntries {
             let is_told_apart = first == entry.row || !entry.numbers.is_empty();
             require!(is_told_apart, "", "import-number-twice", given = entry.email(), row = first);
         }
-        if let Some(name) = entry.only_name() {
+        if let Some(name) = entry.only_name().filter(|_| entry.namesakes_before == 0) {
             let first = *self.row_by_name.entry(domain::search::fold(name)).or_insert(entry.row);
             require!(first == entry.row, "", "import-number-twice", given = name, row = first);
         }
@@ -427,7 +464,10 @@ fn choose_programmes(
     }
     if report.columns.has(CustomerField::Points.name()) && published.len() != 1 {
         if published.is_empty() && sender == FileSender::Mover {
-            report.warn("no-programme", "", report.name.clone());
+            let points = report.columns.of(CustomerField::Points.name());
+            if points.is_some_and(|at| !report.first_values(at).is_empty()) {
+                report.warn("no-programme", "", report.name.clone());
+            }
             return Ok(vec![FIRST_PROGRAMME]);
         }
         require!(!published.is_empty(), "", "import-which-programme");
@@ -449,7 +489,7 @@ impl CustomerFile {
         context: CustomerFileContext,
         report: &mut ImportReport,
     ) -> Result<CustomerFile, ValidationError> {
-        let CustomerFileContext { programmes, notation, sender, known_ids } = context;
+        let CustomerFileContext { notation, sender, ref programmes, ref known_ids } = context;
         columns::settle(&table, sender, report);
         let fields = Vec::from_iter(report.columns.all.iter().map(CustomerField::of));
         let has_numbers = fields.iter().flatten().any(|field| field.identifies());
@@ -460,12 +500,13 @@ impl CustomerFile {
         let mut sheet = table.sheet;
         require_currency(&sheet, &fields, notation, |column| &sheet.header()[column])?;
         require!(has_numbers, "", "import-no-number-column");
-        let mut tally = CustomerTally::new(choose_programmes(programmes, sender, report)?);
+        let mut tally = CustomerTally::new(choose_programmes(programmes.clone(), sender, report)?);
         let ignored = sheet.header().iter().zip(&fields).filter(|(name, field)| field.is_none() && !name.is_empty());
         tally.ignored_columns = ignored.map(|(name, _)| name.clone()).collect();
 
         let mut totals = StatedTotals::new(&fields);
         let mut entries = CustomerEntries::default();
+        let id_column = sheet.header().iter().position(|name| matches_pattern(&heading_key(name), "id|*customer id"));
         // A bare "ID" may be anything, and numbers the rows of many files alike.
         let keys = sheet.header().iter().map(|name| heading_key(name)).enumerate();
         let id_keys = Vec::from_iter(keys.filter(|(_, key)| !known_ids.is_empty() && key != "id"));
@@ -475,11 +516,12 @@ impl CustomerFile {
                 continue;
             }
             require!(entries.all.len() + tally.bad_rows < ROWS_MAX, "", "import-too-many-rows", max = ROWS_MAX);
-            let entry = CustomerEntry::read(&sheet, &fields, &row, notation, report);
-            let added = entry.and_then(|entry| {
+            let entry = CustomerEntry::read(&sheet, &fields, &row, &context, report);
+            let added = entry.and_then(|mut entry| {
                 if sender != FileSender::Mover {
                     return entries.add(entry);
                 }
+                entries.count_namesakes(&mut entry, id_column.map_or("", |at| row.cell(at)));
                 let Some(mut entry) = entries.join_duplicate(entry) else {
                     report.note("joined", "", row.number());
                     return Ok(());
