@@ -15,6 +15,7 @@ use db::database::Database;
 use domain::customer::CustomerRecord;
 use domain::ids::{ItemCode, StoreId};
 use domain::item::Item;
+use domain::money::Price;
 use domain::promotion::PromotionRules;
 use imports::{FlowError, ImportReport, Phrase};
 use messages::v1::settings::{SettingsSection, TaxRules};
@@ -103,7 +104,8 @@ impl MovePorts for OfficePorts {
             let mut read =
                 ItemsOfFile { report, by_line: BTreeMap::new(), origins: ItemOrigins::new(), has_minor_prices };
             for RowItem { line, item, id } in rows {
-                read.origins.extend(id.map(|RowId { id, sku }| (id, ItemOrigin { code: item.code.0.clone(), sku })));
+                read.origins
+                    .extend(id.map(|RowId { id, origin }| (id, ItemOrigin { code: item.code.0.clone(), ..origin })));
                 read.by_line.insert(line, item);
             }
             Ok(read)
@@ -193,12 +195,14 @@ impl MovePorts for OfficePorts {
         Box::pin(async move { Ok(self.prices.store_prices(wanted).await?) })
     }
 
-    fn put_store_prices<'a>(&'a self, who: &'a str, reference: &'a str, prices: StorePrices) -> PortFuture<'a, ()> {
-        Box::pin(async move { Ok(self.prices.put_store_prices(who, reference, prices).await?) })
-    }
-
-    fn undo_store_prices<'a>(&'a self, who: &'a str, reference: &'a str) -> PortFuture<'a, ()> {
-        Box::pin(async move { Ok(self.prices.stop_store_prices(who, reference).await?) })
+    fn put_store_prices<'a>(
+        &'a self,
+        who: &'a str,
+        reference: &'a str,
+        store: &'a str,
+        prices: BTreeMap<String, Price>,
+    ) -> PortFuture<'a, ()> {
+        Box::pin(async move { Ok(self.prices.replace_moved_prices(who, reference, store, prices).await?) })
     }
 
     fn promotions(&self) -> PortFuture<'_, PromotionRules> {

@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
+use std::time::Duration;
 
 use chrono::Days;
 use db::json::from_json;
@@ -16,6 +17,7 @@ use crate::catalogue::ItemLookup;
 use crate::customers::{self, CustomerClues};
 use crate::files::{self, blocking, unreadable};
 use crate::opening_stock::{ItemRows, OpeningList, StockImporter};
+use crate::origins::GoodsMemory;
 use crate::pictures::{self, PictureSource};
 use crate::places::StoreChoices;
 use crate::proof::fixes::add_prices;
@@ -29,7 +31,12 @@ use crate::worker::{MoveDesk, WorkProgress, WorkStage};
 
 /// The addresses of pictures are stored like a file with this id, since the owner may ask for them later.
 const PICTURE_SOURCES: &str = "picture-sources";
+const GOODS_BEFORE: &str = "goods-before";
 const CUSTOMERS_SNAPSHOT: &str = "customers-snapshot";
+/// Stores are asked for the balances that they hold, and get this long, so many times, to give them back.
+const RECALL_WAIT: Duration = Duration::from_secs(2);
+const RECALLS_MAX: usize = 5;
+const HELD_BALANCES: &str = "balances-held";
 
 pub(crate) struct Mover<'a> {
     pub(crate) desk: &'a MoveDesk,
@@ -70,6 +77,7 @@ impl MoveDesk {
             files::delete(&self.database, id).await?;
         }
         files::delete(&self.database, CUSTOMERS_SNAPSHOT).await?;
+        files::delete(&self.database, GOODS_BEFORE).await?;
         MoveState::change(&self.database, mark).await.map(drop)
     }
 }
@@ -126,10 +134,11 @@ impl<'a> Mover<'a> {
         }
     }
 
-    async fn begin(&self, state: &MoveState) -> Result<(), FlowError> {
+    async fn begin(&self, state: &MoveState, memory: &GoodsMemory) -> Result<(), FlowError> {
         if state.undo.is_some() {
             return Ok(());
         }
+        self.desk.replace_record(GOODS_BEFORE, memory).await?;
         let db = &self.desk.database.reader;
         let now = self.desk.clock.now();
         let counted_since = self.desk.clock.today() - Days::new(2);
@@ -169,20 +178,20 @@ impl<'a> Mover<'a> {
 
     async fn move_in(&self, state: &MoveState) -> Result<(), FlowError> {
         let desk = self.desk;
-        self.begin(state).await?;
+        let mut memory = desk.goods_memory(&ItemLookup::read(&desk.database.reader).await?).await?;
+        self.begin(state, &memory).await?;
         let mut with_stock = Vec::new();
-        let mut origins = Arc::new(desk.item_origins(&ItemLookup::read(&desk.database.reader).await?).await?);
         for file in state.waiting(FileKind::Items) {
             let request = desk.request(file, WorkStage::Items).await?;
-            let mut read = desk.ports.import_items(&self.task.who, request, origins.clone()).await?;
+            let mut read = desk.ports.import_items(&self.task.who, request, memory.origins.clone()).await?;
             drop_warnings_of_shop_prices(&mut read.report);
             self.note_moved(file, &read.report, Some(item_tally(&read.report)))?;
             with_stock.push((file, Some(ItemRows::of(&read))));
-            Arc::make_mut(&mut origins).extend(read.origins.drain());
-            desk.keep_item_origins(&origins).await?;
+            Arc::make_mut(&mut memory.origins).extend(read.origins.drain());
+            desk.keep_goods_memory(&memory).await?;
         }
         let mut items = self.make_fixes(state).await?;
-        items.learn_skus(&origins);
+        items.learn_skus(&memory.origins);
         let items = Arc::new(items);
         let taxes = read_tax_sections(&desk.database.reader).await?.remove(&None).unwrap_or_default();
         let stores = StoreChoices::read(&desk.database.reader, &desk.clock.directory(), state).await?;
@@ -190,10 +199,10 @@ impl<'a> Mover<'a> {
         self.found.borrow_mut().taxes = taxes.clone();
 
         for (file, rows) in with_stock.into_iter().chain(state.waiting(FileKind::Stock).map(|file| (file, None))) {
-            let context = desk.stock_context(&items, &stores, rows);
+            let context = desk.stock_context(&items, &stores, rows, &memory.prices);
             self.import(StockImporter { context, mover: Some(self) }, file, WorkStage::Stock).await?;
         }
-        self.put_store_prices(state, &items).await?;
+        self.put_store_prices(state, &items, memory).await?;
         self.move_customers(state).await?;
         for file in state.waiting(FileKind::Sales) {
             let context = desk.sales_context(&items, &stores, &taxes);
@@ -206,7 +215,8 @@ impl<'a> Mover<'a> {
             for file in state.files.iter_mut().filter(|file| file.moved.is_none()) {
                 file.moved = moved.get(&file.id).cloned();
             }
-            state.fixes.clear();
+            let made = std::mem::take(&mut state.fixes);
+            state.undo.iter_mut().for_each(|undo| undo.fixes.extend(made.clone()));
             state.linked_pictures = linked_pictures;
         };
         self.change(finish).await.map(drop)
@@ -239,20 +249,31 @@ impl<'a> Mover<'a> {
         Ok(MoveState::read(&self.desk.database.reader).await?.undo.unwrap_or_default().reference)
     }
 
-    /// Publishes those of the files' and the fixes' prices that are not in force yet.
-    async fn put_store_prices(&self, state: &MoveState, items: &ItemLookup) -> Result<(), FlowError> {
-        let ports = &self.desk.ports;
-        let mut prices = std::mem::take(&mut self.found.borrow_mut().prices);
+    async fn put_store_prices(
+        &self,
+        state: &MoveState,
+        items: &ItemLookup,
+        memory: GoodsMemory,
+    ) -> Result<(), FlowError> {
+        let mut prices = memory.prices.clone();
+        add_prices(&mut prices, std::mem::take(&mut self.found.borrow_mut().prices));
         state.fixes.iter().for_each(|fix| fix.apply_to_prices(&mut prices));
-        let wanted = prices.iter().map(|(store, prices)| (store.clone(), prices.keys().cloned().collect())).collect();
-        let documented = ports.store_prices(&wanted).await?;
-        for (store, prices) in &mut prices {
-            let in_force = |code: &String| documented.get(store).and_then(|all| all.get(code)).copied();
-            prices.retain(|code, price| {
-                items.get(code).is_some_and(|item| in_force(code).unwrap_or(item.price) != *price)
-            });
+        for prices in prices.values_mut() {
+            prices.retain(|code, price| items.get(code).is_some_and(|item| item.price != *price));
         }
-        ports.put_store_prices(&self.task.who, &self.reference().await?, prices).await
+        self.replace_goods_memory(&memory.prices, &GoodsMemory { prices, origins: memory.origins.clone() }).await
+    }
+
+    /// Gives each store whose prices are other than the `published` ones a new document in place of the earlier one.
+    async fn replace_goods_memory(&self, published: &StorePrices, memory: &GoodsMemory) -> Result<(), FlowError> {
+        let reference = self.reference().await?;
+        for store in BTreeSet::from_iter(published.keys().chain(memory.prices.keys())) {
+            let prices = memory.prices.get(store).cloned().unwrap_or_default();
+            if published.get(store).cloned().unwrap_or_default() != prices {
+                self.desk.ports.put_store_prices(&self.task.who, &reference, store, prices).await?;
+            }
+        }
+        self.desk.keep_goods_memory(memory).await
     }
 
     pub(crate) async fn open_stock(&self, list: OpeningList) -> Result<(), FlowError> {
@@ -306,9 +327,20 @@ impl<'a> Mover<'a> {
     async fn move_customers(&self, state: &MoveState) -> Result<(), FlowError> {
         let desk = self.desk;
         for file in state.waiting(FileKind::Customers) {
-            let report = self.import_customers(file).await?;
+            let mut report = self.import_customers(file).await?;
             self.note_moved(file, &report, Some(customers::tally(&report)))?;
-            self.remark_on_warnings(&report, |kind| kind == "balances-held");
+            let is_held = |report: &ImportReport| report.notes.iter().any(|note| note.kind == HELD_BALANCES);
+            for _ in 0..RECALLS_MAX {
+                if is_held(&report) {
+                    tokio::time::sleep(RECALL_WAIT).await;
+                    report = self.import_customers(file).await?;
+                }
+            }
+            if is_held(&report) {
+                // The file waits, so that the owner can try again.
+                self.found.borrow_mut().moved.remove(&file.id);
+                self.remark_on_warnings(&report, |kind| kind == HELD_BALANCES);
+            }
             let customers = desk.ports.customers().await?;
             let known = desk.customer_origins(&customers).await?;
             let content = desk.content_of(file, WorkStage::Customers).await?;
@@ -437,7 +469,8 @@ impl<'a> Mover<'a> {
         }
         records.retain(|record| !record.is_empty());
         ports.undo_stock(who, &undo.reference, &records).await?;
-        ports.undo_store_prices(who, &undo.reference).await?;
+        let published = self.desk.goods_memory(&ItemLookup::read(&database.reader).await?).await?.prices;
+        self.replace_goods_memory(&published, &self.desk.read_record(GOODS_BEFORE).await?).await?;
         self.remark_on_warnings(&ports.undo_items(who).await?, |_| true);
         for ReplacedTaxes { store, before, after } in undo.taxes.iter().rev() {
             // Taxes that somebody has changed since stay as they are.
@@ -452,7 +485,8 @@ impl<'a> Mover<'a> {
         }
         let reopen = |state: &mut MoveState| {
             Mover::reopen(state, |file| file.moved.as_ref().is_some_and(|moved| moved.is_kept));
-            state.undo = None;
+            let made = state.undo.take().map(|undo| undo.fixes).unwrap_or_default();
+            state.fixes.splice(0..0, made);
             state.linked_pictures = LinkedPictures::Left;
         };
         self.remarks.borrow_mut().insert(0, self.words.tr("move-undone"));

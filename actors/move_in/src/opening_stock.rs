@@ -52,6 +52,8 @@ pub(crate) struct OpeningContext {
     pub(crate) stores: StoreChoices,
     /// It is `None` for a file that has only stock.
     pub(crate) item_rows: Option<Arc<ItemRows>>,
+    /// Earlier files have given stores these prices of their own.
+    pub(crate) earlier_prices: StorePrices,
     pub(crate) currency: Option<&'static str>,
 }
 
@@ -280,8 +282,16 @@ impl<'a> StockReader<'a> {
     }
 
     fn take_prices(&mut self, row: &Row, item: &Item, report: &mut ImportReport) -> Result<(), ValidationError> {
-        for column in self.columns.prices.iter().filter(|column| row.cell(column.at).contains(char::is_numeric)) {
+        let had_own_price = self.context.earlier_prices.values().any(|prices| prices.contains_key(&item.code.0));
+        for column in &self.columns.prices {
             let text = row.cell(column.at);
+            if !text.contains(char::is_numeric) {
+                if had_own_price {
+                    self.places.note(&column.shop, row.number())?;
+                    self.prices.entry(column.shop.clone()).or_default().insert(item.code.0.clone(), item.price);
+                }
+                continue;
+            }
             let price =
                 cell::require_currency(text, self.context.currency).and_then(|()| cell::money(text, self.decimals));
             match price.and_then(|price| check_amount("", price, AMOUNT_MAX).map(|()| price)) {

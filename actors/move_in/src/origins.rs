@@ -8,9 +8,9 @@ use std::sync::Arc;
 use db::json::to_json;
 use domain::customer::CustomerRecord;
 use imports::{FlowError, SentFile};
-use program::items::EarlierImports;
-use serde::Serialize;
+use program::items::{EarlierImports, StorePrices};
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 
 use crate::catalogue::ItemLookup;
 use crate::files;
@@ -18,11 +18,20 @@ use crate::ports::ItemOrigins;
 use crate::state::MoveUndo;
 use crate::worker::MoveDesk;
 
-const ITEMS: &str = "item-origins";
+const GOODS: &str = "goods-memory";
 const CUSTOMERS: &str = "customer-origins";
 
 /// See [`EarlierImports::known_ids`].
 pub(crate) type CustomerOrigins = HashMap<String, String>;
+
+/// An undo puts it back as it was before the move.
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct GoodsMemory {
+    pub(crate) origins: Arc<ItemOrigins>,
+    /// The moves' price documents have these.
+    pub(crate) prices: StorePrices,
+}
 
 impl MoveDesk {
     /// A record that was cut off while it was written is made again with the move.
@@ -37,14 +46,14 @@ impl MoveDesk {
     }
 
     /// Leaves out those that were undone or removed.
-    pub(crate) async fn item_origins(&self, items: &ItemLookup) -> Result<ItemOrigins, FlowError> {
-        let mut origins: ItemOrigins = self.read_record(ITEMS).await?;
-        origins.retain(|_, origin| items.get(&origin.code).is_some());
-        Ok(origins)
+    pub(crate) async fn goods_memory(&self, items: &ItemLookup) -> Result<GoodsMemory, FlowError> {
+        let mut memory: GoodsMemory = self.read_record(GOODS).await?;
+        Arc::make_mut(&mut memory.origins).retain(|_, origin| items.get(&origin.code).is_some());
+        Ok(memory)
     }
 
-    pub(crate) async fn keep_item_origins(&self, origins: &ItemOrigins) -> Result<(), FlowError> {
-        self.replace_record(ITEMS, origins).await
+    pub(crate) async fn keep_goods_memory(&self, memory: &GoodsMemory) -> Result<(), FlowError> {
+        self.replace_record(GOODS, memory).await
     }
 
     /// Leaves out those who were undone or erased.

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use domain::customer::CustomerRecord;
 use domain::ids::StoreId;
 use domain::item::Item;
+use domain::money::Price;
 use domain::promotion::PromotionRules;
 use futures_util::future::LocalBoxFuture;
 use imports::{FileOptions, FlowError, ImportReport, SentFile};
@@ -82,8 +83,13 @@ pub trait MovePorts: Send + Sync {
 
     /// Returns the prices that documents give these items in these stores now.
     fn store_prices<'a>(&'a self, wanted: &'a BTreeMap<String, BTreeSet<String>>) -> PortFuture<'a, StorePrices>;
-    /// The documents are named after the `reference`, by which the call below finds them.
-    fn put_store_prices<'a>(&'a self, who: &'a str, reference: &'a str, prices: StorePrices) -> PortFuture<'a, ()>;
-    fn undo_store_prices<'a>(&'a self, who: &'a str, reference: &'a str) -> PortFuture<'a, ()>;
+    /// Replaces the price documents that moves have given the store by ones that are named after the `reference`.
+    fn put_store_prices<'a>(
+        &'a self,
+        who: &'a str,
+        reference: &'a str,
+        store: &'a str,
+        prices: BTreeMap<String, Price>,
+    ) -> PortFuture<'a, ()>;
     fn promotions(&self) -> PortFuture<'_, PromotionRules>;
 }

@@ -107,6 +107,8 @@ pub(crate) struct MoveUndo {
     /// This file of customers is begun and not finished, and the snapshot from before it is stored.
     pub(crate) begun_customers: Option<String>,
     pub(crate) taxes: Vec<ReplacedTaxes>,
+    /// They were made, and wait again after an undo.
+    pub(crate) fixes: Vec<ProofFix>,
     /// These are stored like files, in the order in which they were made.
     pub(crate) stock_records: Vec<String>,
     pub(crate) picture_records: Vec<String>,

@@ -13,7 +13,7 @@ use messages::v1::business::BUSINESS;
 use messages::v1::catalogue::ITEMS;
 use messages::v1::promotions::{PRICES, PROMOTIONS};
 use messages::v1::settings::{TILL_SETTINGS, TaxRules};
-use program::items::StorePrices;
+use program::items::{ItemOrigin, StorePrices};
 use program::taxes::{TaxSections, read_tax_sections};
 use sea_orm::DbErr;
 use tokio::time::Instant;
@@ -22,6 +22,7 @@ use trade::past::PastReceipt;
 use crate::catalogue::ItemLookup;
 use crate::files::blocking;
 use crate::opening_stock::{ItemRows, OpeningContext, STOCK, StockImporter, price_shop};
+use crate::origins::GoodsMemory;
 use crate::pictures::{self, PictureSource};
 use crate::places::StoreChoices;
 use crate::ports::{FileRequest, ItemsOfFile};
@@ -107,13 +108,15 @@ struct SurveyedSales {
     sample: ProofSample,
 }
 
-/// The import of items warns that it ignores these columns, but the move reads them with the stock.
+/// The import of items warns that it ignores these columns, and that documents override its prices. But
+/// the move reads them with the stock.
 pub(crate) fn drop_warnings_of_shop_prices(report: &mut ImportReport) {
     let system = report.system;
     for note in report.notes.iter_mut().filter(|note| note.kind == "unread-price") {
         note.count -= note.examples.extract_if(.., |heading| price_shop(system, heading).is_some()).count() as u64;
     }
-    report.notes.retain(|note| note.count > 0);
+    let has_shop_prices = report.columns.all.iter().any(|column| price_shop(system, &column.name).is_some());
+    report.notes.retain(|note| note.count > 0 && !(has_shop_prices && note.kind == "price-overridden"));
 }
 
 pub(crate) fn item_tally(report: &ImportReport) -> ContentTally {
@@ -174,9 +177,16 @@ impl MoveDesk {
         items: &Arc<ItemLookup>,
         stores: &StoreChoices,
         rows: Option<ItemRows>,
+        earlier_prices: &StorePrices,
     ) -> OpeningContext {
         let currency = self.clock.directory().currency().map(|currency| currency.code.as_str());
-        OpeningContext { items: items.clone(), stores: stores.clone(), item_rows: rows.map(Arc::new), currency }
+        OpeningContext {
+            items: items.clone(),
+            stores: stores.clone(),
+            item_rows: rows.map(Arc::new),
+            earlier_prices: earlier_prices.clone(),
+            currency,
+        }
     }
 
     pub(crate) fn sales_context(&self, items: &ItemLookup, stores: &StoreChoices, taxes: &TaxRules) -> SalesContext {
@@ -200,11 +210,14 @@ impl MoveDesk {
         let mut items = ItemLookup::read(db).await?;
         let mut parts = Vec::new();
         let mut with_stock = Vec::new();
-        let mut origins = Arc::new(self.item_origins(&items).await?);
+        let GoodsMemory { mut origins, prices: earlier_prices } = self.goods_memory(&items).await?;
         for file in state.waiting(FileKind::Items) {
             let mut read =
                 self.ports.import_items("", self.request(file, WorkStage::Checking).await?, origins.clone()).await?;
-            Arc::make_mut(&mut origins).extend(read.origins.drain());
+            // These rows are not saved yet, so a later file must be read whole.
+            for (id, origin) in read.origins.drain() {
+                Arc::make_mut(&mut origins).entry(id).or_insert(ItemOrigin { cells: Vec::new(), ..origin });
+            }
             propose_keys(&mut read.report);
             drop_warnings_of_shop_prices(&mut read.report);
             if read.report.phase == FilePhase::Previewed {
@@ -224,7 +237,13 @@ impl MoveDesk {
         let mut sources = self.picture_sources().await?;
         for (file, rows) in with_stock.into_iter().chain(state.waiting(FileKind::Stock).map(|file| (file, None))) {
             parts.push(
-                self.survey_stock(file, self.stock_context(&items, &stores, rows), &mut sources, &mut prices).await?,
+                self.survey_stock(
+                    file,
+                    self.stock_context(&items, &stores, rows, &earlier_prices),
+                    &mut sources,
+                    &mut prices,
+                )
+                .await?,
             );
         }
         state.fixes.iter().for_each(|fix| fix.apply_to_prices(&mut prices));

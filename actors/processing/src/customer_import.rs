@@ -84,6 +84,14 @@ impl<B: ImportedInto> Importer for CustomerImporter<B> {
         file.tally.restated = moving.map(|moving| restated_wallets(moving, report)).unwrap_or_default();
 
         let today = self.today;
+        if moving.is_some() {
+            file.drop_expired_money(today, report);
+        }
+        for ids in file.absent_ids.chunks(B::ROWS_PER_LOOK).map(<[String]>::to_vec) {
+            for name in self.book.look(move |root| CustomerTally::absent_with_balances(root, &ids)).await? {
+                report.warn("absent", "", name);
+            }
+        }
         let mut tally = file.tally.clone();
         for part in file.entries.chunks(B::ROWS_PER_LOOK).map(<[CustomerEntry]>::to_vec) {
             let compared = self.book.look(move |root| {

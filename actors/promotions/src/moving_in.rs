@@ -3,14 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use domain::ids::{ItemCode, StoreId};
+use domain::money::Price;
 use domain::prices::{PriceDocument, PriceKind, PriceQuery, PriceRow, ROWS_MAX};
 use program::items::StorePrices;
 use sea_orm::DbErr;
 
-use crate::book::{BookError, PromotionBook, PublishState};
+use crate::book::{BookEntry, BookError, PromotionBook, PublishState};
 use crate::catalogue;
 
-/// An undo looks through so many of the latest documents.
+/// The documents of moves are looked for among so many of the latest documents.
 const DOCUMENTS_MAX: u32 = 5_000;
 
 impl PromotionBook {
@@ -30,27 +31,28 @@ impl PromotionBook {
         Ok(found)
     }
 
-    /// Publishes a document with this `name` for each store.
-    pub async fn put_store_prices(&self, who: &str, name: &str, prices: StorePrices) -> Result<(), BookError> {
-        for (store, prices) in prices {
-            let row = |(code, price)| PriceRow { item: ItemCode(code), price, pack: None };
-            for rows in Vec::from_iter(prices.into_iter().map(row)).chunks(ROWS_MAX) {
-                let stores = [store.clone()].into();
-                let document =
-                    PriceDocument { name: name.to_owned(), stores, rows: rows.to_vec(), ..PriceDocument::default() };
-                self.put(who, document, PublishState::Published).await?;
-            }
-        }
-        Ok(())
-    }
-
-    /// Stops the published price documents that have this `name`.
-    pub async fn stop_store_prices(&self, who: &str, name: &str) -> Result<(), BookError> {
-        for summary in self.list::<PriceDocument>(u32::MAX, DOCUMENTS_MAX).await? {
+    /// Stops the documents that moves have given the store, and publishes these prices. `name` begins with "move-in ".
+    pub async fn replace_moved_prices(
+        &self,
+        who: &str,
+        name: &str,
+        store: &str,
+        prices: BTreeMap<String, Price>,
+    ) -> Result<(), BookError> {
+        let stores = BTreeSet::from([store.to_owned()]);
+        let latest = self.list::<PriceDocument>(u32::MAX, DOCUMENTS_MAX).await?;
+        for summary in latest.iter().filter(|summary| summary.name.starts_with("move-in ")) {
             let id = u32::try_from(summary.id).map_err(|_| BookError::Unknown)?;
-            if summary.name == name && self.get::<PriceDocument>(id).await?.state == PublishState::Published {
+            let BookEntry { record, state } = self.get::<PriceDocument>(id).await?;
+            if state == PublishState::Published && record.stores == stores {
                 self.end::<PriceDocument>(who, id, None).await?;
             }
+        }
+
+        let row = |(code, price)| PriceRow { item: ItemCode(code), price, pack: None };
+        for rows in Vec::from_iter(prices.into_iter().map(row)).chunks(ROWS_MAX) {
+            let blank = PriceDocument { name: name.to_owned(), stores: stores.clone(), ..PriceDocument::default() };
+            self.put(who, PriceDocument { rows: rows.to_vec(), ..blank }, PublishState::Published).await?;
         }
         Ok(())
     }

@@ -23,8 +23,6 @@ use crate::{Stock, StockError, on_hand};
 /// A count of this many lines holds the ledger for about a second.
 const COUNT_LINES_MAX: usize = 10_000;
 const ANY_MOVE: &str = "move-in %";
-/// An undo gives this reference to the counts that restore an earlier move's stock.
-const RESTORED: &str = "move-in restored";
 const TERMS_AT_ONCE: usize = 2_000;
 const TERMS: UpsertSpec = UpsertSpec {
     key: &["store", "item"],
@@ -48,9 +46,9 @@ struct SetupBefore {
     terms: Vec<TermsRow>,
     /// These are the forms of the names that no active supplier had.
     added_suppliers: BTreeSet<String>,
-    /// An earlier move has opened these stores, and they had this much when its counts were replaced.
+    /// An earlier move has posted these, and this one may reverse them.
     #[serde(default)]
-    levels: BTreeMap<String, Vec<DocumentLine>>,
+    counts: Vec<StockDocument>,
 }
 
 /// `pattern` is one for `LIKE`, and the result has the oldest count first.
@@ -101,15 +99,10 @@ impl Stock {
         for active in suppliers::all(db).await?.values().filter(|supplier| !supplier.is_archived) {
             added_suppliers.remove(&name_form(&active.name));
         }
-        let mut earlier = counts_of_move(db, ANY_MOVE).await?;
-        earlier.retain(|count| count.reference != reference);
-        let mut levels = BTreeMap::new();
-        for store in BTreeSet::from_iter(moved.counts.iter().map(|count| &count.store)) {
-            if moved.recounted.contains(store) || !self.has_sold(store).await? {
-                levels.insert(store.clone(), lines_now(db, store, &earlier).await?.into_values().collect());
-            }
-        }
-        Ok(to_json(&SetupBefore { terms, added_suppliers, levels }).into_bytes())
+        let stores = BTreeSet::from_iter(moved.counts.iter().map(|count| &count.store));
+        let mut counts = counts_of_move(db, ANY_MOVE).await?;
+        counts.retain(|count| count.reference != reference && stores.contains(&count.store));
+        Ok(to_json(&SetupBefore { terms, added_suppliers, counts }).into_bytes())
     }
 
     async fn has_sold(&self, store: &str) -> Result<bool, DbErr> {
@@ -260,12 +253,17 @@ impl Stock {
             stock.reverse(who, count.id).await?;
         }
         for record in records {
-            let SetupBefore { terms, added_suppliers, levels } = from_json(&String::from_utf8_lossy(record))?;
-            for (store, mut lines) in levels.into_iter().filter(|(_, lines)| !lines.is_empty()) {
-                lines.iter_mut().for_each(|line| line.quantity = line.quantity.max(Quantity::ZERO));
-                let lines = lines.into_iter().map(|line| (line.item.clone(), line)).collect();
-                stock.reopen_store(who, RESTORED, &store, lines).await?;
+            let SetupBefore { terms, added_suppliers, counts } = from_json(&String::from_utf8_lossy(record))?;
+            let posted = counts_of_move(&self.database.reader, ANY_MOVE).await?;
+            // They get their old time, so that the sales since then keep their cost.
+            let change = stock.begin().await?;
+            for StockDocument { store, at, reference, lines, .. } in counts {
+                if !posted.iter().any(|count| count.store == store && count.at == at) {
+                    let blank = StockDocument::new(StockDocumentKind::Count, store);
+                    change.enter(who, StockDocument { at, reference, lines, ..blank }, None).await?;
+                }
             }
+            change.transaction.commit().await?;
             for part in terms.chunks(TERMS_AT_ONCE) {
                 stock.write_terms(part).await?;
             }

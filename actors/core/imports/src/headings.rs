@@ -119,7 +119,7 @@ impl Headings {
     }
 }
 
-const GIFT_CARD_NAMES: &str = "gift card|egift card|gift certificate|gift voucher|vend-internal-gift-card|\
+const GIFT_CARD_NAMES: &str = "gift card|egift card|gift certificate|gift voucher|egift voucher|vend-internal-gift-card|\
                                подарочная карта|подарочный сертификат|подарункова картка|подарунковий сертифікат";
 
 /// Tells whether another till's item is a gift card by its code or name, which may have an amount after it.

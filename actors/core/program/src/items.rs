@@ -151,6 +151,8 @@ pub struct ItemOrigin {
     pub code: String,
     /// The row has this SKU. It may be empty, shared with other rows, or changed in a later file.
     pub sku: String,
+    /// It has a checksum of each cell, so that a newer file brings only what the earlier till has changed.
+    pub cells: Vec<u32>,
 }
 
 pub struct MovedCount {

@@ -3,10 +3,7 @@
 use std::io::Read;
 
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
-use encoding_rs::{
-    Encoding, IBM866, KOI8_U, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_874, WINDOWS_1251, WINDOWS_1253, WINDOWS_1255,
-    WINDOWS_1256, WINDOWS_1258,
-};
+use encoding_rs::{Encoding, IBM866, KOI8_U, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_874, WINDOWS_1251, WINDOWS_1258};
 use encoding_rs_io::DecodeReaderBytesBuilder;
 
 /// Bytes of non-ASCII words that are enough to tell an encoding.
@@ -87,10 +84,9 @@ impl Sample {
         let pages = [(KOI8_U, -KOI8_HANDICAP), (IBM866, 0), (WINDOWS_1251, 0)].into_iter();
         let scored = pages.map(|(page, head_start)| (cyrillic_score(&page.decode(&bytes).0) + head_start, page));
         let Some((score, best)) = scored.max_by_key(|(score, _)| *score) else { return guess };
-        // Real Cyrillic scores about two for a letter, and other scripts that are read as it far less.
+        // Real Cyrillic scores about two for a letter, and Thai that is read as it far less.
         let is_gibberish = score < bytes.iter().filter(|byte| !byte.is_ascii()).count() as i32;
-        let other_scripts = [WINDOWS_874, WINDOWS_1253, WINDOWS_1255, WINDOWS_1256];
-        unbiased.filter(|page| is_gibberish && other_scripts.contains(page)).unwrap_or(best)
+        if is_gibberish && unbiased == Some(WINDOWS_874) { WINDOWS_874 } else { best }
     }
 }
 

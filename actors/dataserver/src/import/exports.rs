@@ -10,7 +10,7 @@ use sheets::{DecimalMark, Row, cell};
 use super::drafts::{ItemDraft, PARENTS_MAX, code_from};
 use super::fiscal::FiscalCells;
 use super::layout::ImportLayout;
-use super::systems::{CLOVER, ERPNEXT, LIGHTSPEED, MOYSKLAD, PRESTASHOP, SUMUP, VEND, WIX};
+use super::systems::{CLOVER, ERPNEXT, LIGHTSPEED, LOYVERSE, MOYSKLAD, PRESTASHOP, SUMUP, VEND, WIX};
 
 /// A variant that leaves one of these cells empty gets its product's.
 const INHERITED_COLUMNS: [&str; 5] = ["name", "price", "group", "unit", "vat"];
@@ -177,6 +177,7 @@ impl ExportTranslator {
         join_barcodes(layout, row, draft);
         read_offer(layout, row, draft);
         match layout.system {
+            Some(LOYVERSE) => take_other_shops_price(layout, row, draft),
             Some(LIGHTSPEED) => translate_lightspeed(draft),
             Some(VEND) => self.translate_vend(layout, row, draft)?,
             Some(CLOVER) => {
@@ -330,6 +331,17 @@ impl ExportTranslator {
                 self.products_by_code.insert(code_from(&draft.code), product);
             }
         }
+    }
+}
+
+/// Loyverse has a column such as "Price [Main St]" for each shop, and the chosen shop may not sell the item.
+fn take_other_shops_price(layout: &ImportLayout, row: &Row, draft: &mut ItemDraft) {
+    let chosen = layout.columns.iter().find(|column| column.field == Some("price"));
+    let Some((word, _)) = chosen.and_then(|column| column.name.split_once('[')) else { return };
+    let of_shops = layout.columns.iter().zip(row.cells()).filter(|(column, _)| column.name.starts_with(word));
+    let other = of_shops.map(|(_, text)| text).find(|text| text.contains(char::is_numeric));
+    if let Some((price, other)) = draft.cell_mut("price").filter(|price| price.is_empty()).zip(other) {
+        other.clone_into(price);
     }
 }
 

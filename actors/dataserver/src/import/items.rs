@@ -18,6 +18,7 @@ use link::datasets::read::by_keys;
 use link::datasets::{self, encoded};
 use messages::v1::catalogue::{ARCHIVED_ITEMS, ArchivedItem, ITEMS, MERGED_ITEMS};
 use program::directory::read_business;
+use program::items::ItemOrigin;
 use sea_orm::DatabaseConnection;
 use sheets::{Sheet, SheetSource, cell};
 use tokio::sync::watch;
@@ -195,21 +196,29 @@ impl Comparison<'_> {
         Ok(drafts)
     }
 
-    /// A row of a move stays the item that it became before, whatever has happened to its SKU since.
+    /// A row of a move stays the item that it became before, whatever has happened to its SKU since. Its cells that
+    /// are as they were then are dropped, so edits and fixes that were made here stay.
     fn recall_origin(&mut self, draft: &mut ItemDraft) {
         let Some(moving) = self.check.moving.filter(|_| draft.invalid.is_none()) else { return };
         let system = self.check.layout.system.filter(|_| !draft.spare_code.is_empty());
         let id = system.map(|system| format!("{system} {}", draft.spare_code));
         let known = id.as_ref().and_then(|id| moving.origins.get(id));
         let sku = draft.code.clone();
+        let checksum =
+            |(column, text): &(&str, String)| crc32c::crc32c_append(crc32c::crc32c(column.as_bytes()), text.as_bytes());
+        let cells = draft.cells.iter().map(checksum).collect();
         if let Some(known) = known {
+            draft.cells.retain(|cell| !known.cells.contains(&checksum(cell)));
             if !sku.is_empty() && sku != known.sku && sku != known.code {
                 self.check.report.warn("new-sku", "", format_args!("{sku} → {}", known.code));
                 draft.new_sku = Some(sku.clone());
             }
             draft.code.clone_from(&known.code);
         }
-        moving.row_ids.borrow_mut().extend(id.map(|id| (draft.line, RowId { id, sku })));
+        moving
+            .row_ids
+            .borrow_mut()
+            .extend(id.map(|id| (draft.line, RowId { id, origin: ItemOrigin { code: String::new(), sku, cells } })));
     }
 
     /// Begins to compare these drafts, and records the batch before them.

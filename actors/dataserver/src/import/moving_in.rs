@@ -42,7 +42,8 @@ pub struct RowItem {
 pub struct RowId {
     /// It names the other till and that till's own key of the row.
     pub id: String,
-    pub sku: String,
+    /// It has no code yet.
+    pub origin: ItemOrigin,
 }
 
 /// A check learns from it which rows have come before, and puts what it finds into it.

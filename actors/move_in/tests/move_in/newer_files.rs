@@ -32,9 +32,10 @@ impl MovingShop {
 async fn newer_balances_replace_older_ones_and_all_go_back() {
     let shop = MovingShop::open().await;
     let customers = format!("{CUSTOMERS}Ann,Lee,ann@example.com,2125550101,C1\nBob,Ray,bob@example.com,,C2\n");
-    let cards = "Gift card number,Balance\n77830001,50.00\n77830002,10.00\n";
+    let cards = "Gift card number,Balance,Expires\n77830001,50.00,\n77830002,10.00,\n77830003,20.00,2020-01-31\n";
     shop.move_in(&[&customers, "Name,Phone,Points\nAnn Lee,2125550101,272\n", cards]).await;
     assert_eq!(shop.balance("2125550101").await, "272.00");
+    assert!(!shop.text("/accounts/5").await.contains("20.00"), "expired money never comes in");
 
     let customers = format!("{CUSTOMERS}Bob,Ray,robert@example.com,2125550102,C2\n");
     let cards = "Gift card number,Balance\n77830001,0.00\n77830002,35.00\n";
@@ -61,11 +62,13 @@ async fn rows_stay_their_items_when_skus_change_or_are_shared() {
     assert_eq!(shop.item("CAN-S").await["variant_options"], json!(["Size: S"]));
     assert_eq!([&shop.item("GC").await["gift_card"], &shop.item("GC").await["vat"]], [&json!(true), &json!("none")]);
 
+    shop.put("items/HON", json!({ "name": "Wild honey", "price": "6.00", "tax_class": "taxed" })).await;
     let rows = "T1,Candle,\"Small, red\",CAN-S,8.00,-1,Size,S\nT2,Honey,Regular,HONEY-1,6.00,4,,\n";
     let sold = "2026-05-01,10:00:00,Scarf,1,HON,$30.00,$0.00,$30.00,$3.00,A1,Payment,Main St\n\
                 2026-05-01,10:05:00,Honey,1,HONEY-1,$6.00,$0.00,$6.00,$0.60,A2,Payment,Main St\n";
     shop.move_in(&[&format!("{ITEMS}{rows}"), &format!("{SALES}{sold}")]).await;
     assert_eq!(shop.stock("S1").await, "HON 4");
+    assert_eq!(shop.item("HON").await["name"], "Wild honey");
     assert_eq!(shop.sales("product").await, ["HON 6.60 0.00 0.60", "T3 33.00 0.00 3.00"]);
     let tax_return = shop.text("/money/tax?from=2026-05-01&to=2026-05-31").await;
     assert!(tax_return.contains("it sold $36.00 and charged $3.60 of tax"), "{tax_return}");
@@ -87,9 +90,14 @@ async fn a_store_keeps_its_own_price_and_tax() {
     for (store, price) in [("S1", "22.00"), ("S2", "20.00")] {
         assert_eq!(shop.read(&format!("/api/v1/prices/TOTE?store={store}")).await["price"], price);
     }
+    shop.move_in(&[&items.replace("22.00,,20.00", "24.00,,")]).await;
+    assert_eq!(shop.read("/api/v1/prices/TOTE?store=S2").await["price"], "24.00");
+    shop.move_in(&[&items.replace("20.00", "19.00")]).await;
     shop.press(&[("do", "undo")]).await;
-    let document = shop.text("/price-documents/1").await;
+    let document = shop.text("/price-documents/2").await;
     assert!(document.contains("ended early"), "{document}");
+    shop.move_in(&[]).await;
+    assert_eq!(shop.read("/api/v1/prices/TOTE?store=S2").await["price"], "19.00", "the newest file wins again");
     shop.close().await;
 }
 

@@ -76,4 +76,6 @@ import-note-shared-contact = Customers who come in without a phone or mail addre
 import-note-unread-phones = These columns have phones that are not read, since they may be somebody else’s. To take them, choose Phone for the column
 import-note-joined = Rows that repeat a customer and were joined with them ({ $count })
 import-note-no-programme = The points are kept, and can be spent once you have set up a programme of points (Customers → Loyalty).
-import-note-balances-held = These customers keep more than the file says, because a store holds a part of their balance. Correct it on their pages ({ $count })
+import-note-balances-held = A store that is not online holds a part of these balances, so they are still higher than in the file. Bring it online, and make the changes again ({ $count })
+import-note-absent = These came with an earlier file, are not in this one, and keep their balances. If your old till has merged or removed them, correct that on their pages ({ $count })
+import-note-expired-left-out = The gift cards in these rows have expired, so they come in without their money ({ $count })

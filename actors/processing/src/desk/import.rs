@@ -132,10 +132,11 @@ impl CustomerTally {
             let before = earlier.or(stored).ok_or(ChangeError::NoWallet)?;
             root.update_customer(owner, |stored| *stored = customer)?;
             balances::restate(root, owner, &balances, entry.valid_until, by, now)?;
-            let settled = root.customer(owner).map(|stored| balances::of_customer(root, stored)).unwrap_or_default();
-            if !balances.iter().all(|balance| settled.contains(balance)) {
-                self.held_balances.push(owner.to_string());
-            }
+            let is_held = |stored: &&Customer| {
+                let settled = balances::of_customer(root, stored);
+                !balances.iter().all(|balance| settled.contains(balance))
+            };
+            self.held_balances.extend(root.customer(owner).filter(is_held).map(shown_name));
             imported.push(ImportedCustomer::updated(root, before, self.restated)?);
         }
         Ok(imported)
@@ -160,7 +161,7 @@ impl CustomerTally {
 
     /// Record a row, and return the customer to save, if any.
     fn plan(&mut self, root: &Root, entry: &CustomerEntry, today: Day) -> Option<PlannedCustomer> {
-        let (old, new) = match merged(root, entry, &self.programmes) {
+        let (old, mut new) = match merged(root, entry, &self.programmes) {
             Ok(versions) => versions,
             Err(invalid) => {
                 self.refuse(entry.row, invalid);
@@ -190,13 +191,17 @@ impl CustomerTally {
                 self.balances_ignored += usize::from(entry.opening_balances().next().is_some());
             }
             Some(old) => {
-                // The money of an expired card was written off when it came in.
                 let stated = self.stated.entry(old.owner).or_default();
-                balances::add_up(stated, entry.balances.iter().copied().filter(|_| entry.last_day() >= today));
+                balances::add_up(stated, entry.balances.iter().copied());
                 let others = balances::differing(root, old, stated, &self.programmes);
                 self.other_balances += usize::from(others.iter().any(|other| other.is_used));
                 if others.iter().all(|other| other.is_among(self.restated)) {
                     self.sums.add_new(entry, today);
+                    // The earlier till has loaded a card again that it had marked as used up.
+                    if entry.is_active && new.blocked && others.iter().any(|other| other.stated.amount > other.ours) {
+                        new.blocked = false;
+                        fields.push(ChangedField::text(CustomerField::Blocked.name(), "yes", "no"));
+                    }
                     balances.extend(others.iter().map(|other| other.stated));
                     fields.extend(
                         others.iter().map(|it| balance_field(it.stated.wallet, Some(it.ours), it.stated.amount)),
@@ -235,6 +240,12 @@ impl CustomerTally {
     /// Changes of known customers come first, since they overwrite something.
     pub(crate) fn listed_changes(&self) -> impl Iterator<Item = &ChangedRow> {
         self.changes.iter().chain(&self.additions)
+    }
+
+    /// Names those of the customers with these ids who have a balance.
+    pub(crate) fn absent_with_balances(root: &Root, ids: &[String]) -> Vec<String> {
+        let has_balance = |customer: &&Customer| balances::of_customer(root, customer).iter().any(|it| it.amount > 0);
+        ids.iter().filter_map(|id| root.owner_of_number(id)).filter(has_balance).map(shown_name).collect()
     }
 
     /// Writes the counts and the listed rows into a report that has none yet.
@@ -276,6 +287,11 @@ fn shown_number(customer: &Customer, number: &str) -> String {
     if customer.is_gift_card() { masked(number) } else { number.to_owned() }
 }
 
+fn shown_name(customer: &Customer) -> String {
+    let card = customer.cards.first().filter(|_| customer.is_gift_card());
+    card.map_or_else(|| format!("{} ({})", customer.name, customer.owner), |card| masked(&card.number))
+}
+
 fn is_credit(held: &CustomerWallet) -> bool {
     held.wallet == Wallet::Credit && held.asset == MONEY_ASSET
 }
@@ -312,7 +328,8 @@ fn merged<'r>(
             cards.push(Card::new(number.clone()));
             continue;
         };
-        if shares_phone(entry, known, number) {
+        let is_known_as_other = entry.known_id.is_some() && old.is_some_and(|old| old.owner != known.owner);
+        if is_known_as_other || shares_phone(entry, known, number) {
             continue;
         }
         let fits = old.get_or_insert(known).owner == known.owner && known.is_gift_card() == entry.is_gift_card;

@@ -1,6 +1,6 @@
 //! CSV: encodings, separators, headers and limits; and text files.
 
-use encoding_rs::{IBM866, KOI8_U, UTF_8, WINDOWS_874, WINDOWS_1251, WINDOWS_1252, WINDOWS_1253};
+use encoding_rs::{IBM866, KOI8_U, UTF_8, WINDOWS_874, WINDOWS_1251, WINDOWS_1252};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use sheets::write::{CellValue, SheetFormat, SheetWriter};
@@ -42,11 +42,8 @@ fn the_encoding_is_detected_and_named() {
             assert_eq!(table(bytes), "Код|Цена 2:1|2");
         }
     }
-    for (page, name) in [(WINDOWS_874, "สมชาย ใจดี รักสงบ"), (WINDOWS_1253, "Ελαιόλαδο παρθένο Κρήτης")]
-    {
-        let file = format!("code,name\n{}", format!("1,{name}\n").repeat(9));
-        assert!(table(page.encode(&file).0).ends_with(name), "{name}");
-    }
+    let thai = format!("code,name\n{}", "1,สมชาย ใจดี รักสงบ\n".repeat(9));
+    assert!(table(WINDOWS_874.encode(&thai).0).ends_with("สมชาย ใจดี รักสงบ"));
     let garbled = b"1,Shirt,<div>guaranteed\xe5\xca</div>\n".repeat(40);
     assert!(open([&b"code,name,text\n"[..], &garbled].concat()).unwrap().source().to_string().contains("windows-1252"));
     let late = format!("code,name\n{}2,Молоко\n", "1,Plain milk in a bottle\n".repeat(4_000));

@@ -1,6 +1,6 @@
 //! Reads a file of customers and checks each row by itself. It blocks, so it never runs in the root's writer.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
 
 use chrono::Datelike;
@@ -57,6 +57,8 @@ pub(crate) struct CustomerFile {
     /// It has only what the file alone can tell.
     pub(crate) tally: CustomerTally,
     pub(crate) totals: StatedTotals,
+    /// An earlier file like this one has brought the customers with these ids, and this one lacks them.
+    pub(crate) absent_ids: Vec<String>,
 }
 
 /// A customer or a gift card. `None` leaves a value as it is. Amounts are in minor units.
@@ -76,6 +78,8 @@ pub(crate) struct CustomerEntry {
     pub(super) name: Option<String>,
     pub(super) birthday: Option<Option<(u32, u32)>>,
     pub(super) blocked: Option<bool>,
+    /// The row says that its gift card may be used.
+    pub(super) is_active: bool,
     pub(super) credit_limit: Option<i64>,
     pub(super) balances: Vec<(Wallet, i64)>,
     pub(super) valid_until: Option<Day>,
@@ -248,7 +252,11 @@ impl CustomerEntry {
             CustomerField::Birthday => self.birthday = Some(Some(birthday(text, sheet.date_order())?)),
             CustomerField::Blocked => self.blocked = Some(cell::flag(text)? || self.blocked == Some(true)),
             // "Active" in another program's older export must not lift a block that was set here.
-            CustomerField::GiftStatus => self.block_if(!status::is_usable(text)?),
+            CustomerField::GiftStatus => {
+                let is_usable = status::is_usable(text)?;
+                self.block_if(!is_usable);
+                self.is_active = is_usable && self.blocked != Some(true);
+            }
             CustomerField::GiftDisabled => {
                 let is_moment =
                     text.starts_with(|letter: char| letter.is_ascii_digit()) && text.len() >= DATE_BYTES_MIN;
@@ -276,6 +284,7 @@ impl CustomerEntry {
     fn block_if(&mut self, is_blocked: bool) {
         if is_blocked {
             self.blocked = Some(true);
+            self.is_active = false;
         }
     }
 
@@ -537,6 +546,23 @@ impl CustomerFile {
                 tally.refuse(row.number(), invalid);
             }
         }
-        Ok(CustomerFile { entries: entries.all, tally, totals })
+        let listed = HashSet::<&String>::from_iter(entries.all.iter().filter_map(|entry| entry.known_id.as_ref()));
+        let is_of_file =
+            |key: &str| key.split_once(':').is_some_and(|(heading, _)| id_keys.iter().any(|(_, it)| it == heading));
+        // A file with none of them is another part of the list, and no newer one.
+        let absent = known_ids.iter().filter(|(key, id)| !listed.is_empty() && !listed.contains(id) && is_of_file(key));
+        let absent_ids = Vec::from_iter(BTreeSet::from_iter(absent.map(|(_, id)| id.clone())));
+        Ok(CustomerFile { entries: entries.all, tally, totals, absent_ids })
+    }
+
+    /// What has expired at the earlier till is no income of ours, so it never enters the books.
+    pub(crate) fn drop_expired_money(&mut self, today: Day, report: &mut ImportReport) {
+        for entry in self.entries.iter_mut().filter(|entry| entry.last_day() < today) {
+            self.tally.sums.add_expired(entry);
+            if entry.opening_balances().next().is_some() {
+                report.warn("expired-left-out", "", entry.row);
+            }
+            entry.balances.iter_mut().for_each(|(_, amount)| *amount = 0);
+        }
     }
 }

@@ -26,6 +26,8 @@ pub(crate) struct OpeningSums {
     /// The rows of known customers have these, and they are not imported.
     points_ignored: i64,
     money_ignored: i64,
+    /// It has expired at an earlier till.
+    money_left_out: i64,
 }
 
 fn points_of(entry: &CustomerEntry) -> i64 {
@@ -48,6 +50,10 @@ impl OpeningSums {
         }
     }
 
+    pub(super) fn add_expired(&mut self, entry: &CustomerEntry) {
+        self.money_left_out += money_of(entry);
+    }
+
     pub(super) fn add_known(&mut self, entry: &CustomerEntry) {
         self.points_ignored += points_of(entry);
         self.money_ignored += money_of(entry);
@@ -59,7 +65,7 @@ impl OpeningSums {
         let mut sentences = vec![sentence("import-sum-usable", self.money - self.money_blocked - self.money_expired)];
         let others = [
             ("import-sum-blocked", self.money_blocked),
-            ("import-sum-expired", self.money_expired),
+            ("import-sum-expired", self.money_expired + self.money_left_out),
             ("import-sum-ignored", self.money_ignored),
         ];
         sentences.extend(others.into_iter().filter(|(_, minor)| *minor > 0).map(|(key, minor)| sentence(key, minor)));
@@ -146,7 +152,7 @@ impl StatedTotals {
             return;
         }
 
-        let ours = Money::from_minor(sums.money + sums.money_ignored);
+        let ours = Money::from_minor(sums.money + sums.money_ignored + sums.money_left_out);
         let in_file = self.money.nearest_to(ours.minor()).map(Money::from_minor);
         let differing = in_file.filter(|stated| *stated != ours);
         let note = CUSTOMERS.phrase(|words| sums.describe(words));

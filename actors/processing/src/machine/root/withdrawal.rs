@@ -8,6 +8,7 @@ use messages::codec::to_body;
 
 use super::desk::transfer_of;
 use super::{DeskAction, DeskError, PeopleError, RequestState, Root};
+use crate::machine::ROOT;
 use crate::machine::customer::{Customer, CustomerWallet};
 use crate::machine::{InputTime, derived, hash};
 use crate::rules::ledger::transfer::{Transfer, TransferCode};
@@ -86,11 +87,14 @@ impl Root {
         Ok(true)
     }
 
-    /// Takes up to `opening`'s amount back from its wallet, as far as that is free.
+    /// Takes up to `opening`'s amount back from its wallet, as far as that is free. Stores are asked for the rest.
     pub(crate) fn take_back(&mut self, opening: &DeskAction, now: InputTime) -> Result<(), DeskError> {
         let Some(opening) = transfer_of(opening, TransferId::NONE, 0) else { return Ok(()) };
         let wallets = self.wallets_now(opening.credit.owner(), now.moment.day);
         let free = wallets.iter().find(|wallet| wallet.account == opening.credit).map_or(0, |wallet| wallet.free);
+        if free < opening.amount {
+            self.ask_back(opening.credit, ROOT);
+        }
         self.reverse(&opening, opening.credit, opening.amount.min(free.max(0)), now)
     }
 
