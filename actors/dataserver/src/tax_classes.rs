@@ -38,18 +38,16 @@ impl TaxClasses {
         Ok(TaxClasses { of_stores, ..TaxClasses::read(db).await? })
     }
 
-    /// Tells whether the class has just these sorted rates in some store, or in all stores together.
+    /// Tells whether the class has the sum of these rates in some store, or just these in all stores together.
     pub(crate) fn has_in_stores(&self, class: &TaxClass, wanted: &[VatRate]) -> bool {
-        let rates = |class: &TaxClass| {
-            let mut rates = Vec::from_iter(class.taxes.iter().map(|tax| tax.rate));
-            rates.sort_unstable();
-            rates
-        };
+        let rates = |class: &TaxClass| Vec::from_iter(class.taxes.iter().map(|tax| tax.rate));
         let mut versions = self.of_stores.iter().filter(|own| own.id == class.id).map(rates);
         let of_stores = BTreeSet::from_iter(versions.clone().flatten());
         let together = BTreeSet::from_iter(of_stores.iter().copied().chain(rates(class)));
         let marked = BTreeSet::from_iter(wanted.iter().copied());
-        !of_stores.is_empty() && (versions.any(|rates| rates == wanted) || marked == of_stores || marked == together)
+        let sum = |rates: &[VatRate]| rates.iter().map(|rate| rate.millionths()).sum::<u32>();
+        !of_stores.is_empty()
+            && (versions.any(|rates| sum(&rates) == sum(wanted)) || marked == of_stores || marked == together)
     }
 
     /// The first is for goods that name none.
