@@ -16,6 +16,7 @@ pub(crate) mod headings;
 pub(crate) mod history;
 pub mod importer;
 mod index;
+mod item_draft;
 pub(crate) mod items;
 pub(crate) mod layout;
 pub mod moving_in;

@@ -191,7 +191,11 @@ impl<'a> StockReader<'a> {
                 Err(_) if quantity.is_zero() => {}
                 Err(reason) => {
                     self.tally.leave_out(reason, 1, value);
-                    report.warn(reason, "", format_args!("{line}: {} ({quantity})", self.columns.title(row)));
+                    report.warn(
+                        reason,
+                        "",
+                        format_args!("{line}: {} ({:.20})", self.columns.title(row), row.cell(column.at)),
+                    );
                     report.flag(line);
                     // It replaces the quantity of an older file.
                     if let Some(item) = item.filter(|item| reason == "negative" && !item.service && !item.gift_card) {

@@ -58,20 +58,24 @@ async fn counts_of_move(db: &dyn Executor, pattern: &str) -> Result<Vec<StockDoc
     by_ids(db, &db::sql(select, [pattern.into()]).fetch_column(db).await?).await
 }
 
-/// Returns a line for each item of these counts of the store, with the quantity that it has now.
+/// Returns a line for each item of a store's counts, with the quantity that it has now. Nothing has been sold since the
+/// counts with this `reference`, and the ledger may not show them yet.
 async fn lines_now(
     db: &dyn Executor,
     store: &str,
+    reference: &str,
     counts: &[StockDocument],
 ) -> Result<BTreeMap<String, DocumentLine>, DbErr> {
-    let counted = counts.iter().filter(|count| count.store == store).flat_map(|count| &count.lines);
-    let prices = BTreeMap::from_iter(counted.map(|line| (line.item.clone(), line.price)));
-    let levels = on_hand(db, store, &Vec::from_iter(prices.keys().cloned())).await?;
-    let line = |(item, price): (String, Option<Price>)| {
-        let line = DocumentLine { price, ..DocumentLine::new(&item, levels.get(&item).copied().unwrap_or_default()) };
-        (item, line)
-    };
-    Ok(prices.into_iter().map(line).collect())
+    let mut lines = BTreeMap::new();
+    for count in counts {
+        let codes = Vec::from_iter(count.lines.iter().map(|line| line.item.clone()));
+        let levels = if count.reference == reference { BTreeMap::new() } else { on_hand(db, store, &codes).await? };
+        for DocumentLine { item, quantity, price, .. } in &count.lines {
+            let quantity = levels.get(item).unwrap_or(quantity);
+            lines.insert(item.clone(), DocumentLine { price: *price, ..DocumentLine::new(item, *quantity) });
+        }
+    }
+    Ok(lines)
 }
 
 /// Returns the stored terms for each of these, in the same order.
@@ -161,18 +165,19 @@ impl Stock {
         let db = &self.database.reader;
         let mut earlier = counts_of_move(db, ANY_MOVE).await?;
         earlier.retain(|count| count.store == store);
-        let earlier_lines = lines_now(db, store, &earlier).await?;
+        let earlier_lines = lines_now(db, store, reference, &earlier).await?;
         let levels = on_hand(db, store, &Vec::from_iter(lines.keys().cloned())).await?;
-        let is_repeated = |line: &DocumentLine| {
-            let has_same_cost = |known: &DocumentLine| line.price.is_none() || line.price == known.price;
-            levels.get(&line.item).copied().unwrap_or_default() == line.quantity
-                && earlier_lines.get(&line.item).is_none_or(has_same_cost)
+        let is_repeated = |line: &DocumentLine| match earlier_lines.get(&line.item) {
+            Some(known) => known.quantity == line.quantity && (line.price.is_none() || line.price == known.price),
+            None => levels.get(&line.item).copied().unwrap_or_default() == line.quantity,
         };
         if lines.values().all(is_repeated) {
             return Ok(());
         }
         // An item that the store has never had needs no count of zero.
-        lines.retain(|item, line| line.quantity.is_positive() || levels.contains_key(item));
+        lines.retain(|item, line| {
+            line.quantity.is_positive() || levels.contains_key(item) || earlier_lines.contains_key(item)
+        });
         for (item, known) in earlier_lines {
             let price = known.price;
             let line =

@@ -95,7 +95,12 @@ fn signed(cell: &str, labels: &str) -> Option<ParsedNumber> {
 }
 
 fn amount(cell: &str) -> Option<ParsedNumber> {
-    signed(cell, CURRENCIES).or_else(|| signed(currency::bare_amount(cell)?, CURRENCIES))
+    // Lightspeed writes the minus behind the symbol: "$-7.60".
+    let with_late_minus = || {
+        let (symbol, digits) = cell.split_once('-').filter(|(symbol, _)| ["$", "£", "€"].contains(symbol))?;
+        signed(&format!("-{symbol}{digits}"), CURRENCIES)
+    };
+    signed(cell, CURRENCIES).or_else(|| signed(currency::bare_amount(cell)?, CURRENCIES)).or_else(with_late_minus)
 }
 
 /// Reads an amount with any symbol that the product writes. Files do without this: there "R12" may be an item's code.

@@ -12,8 +12,8 @@ use domain::validation::ValidationError;
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::ITEMS;
 
-use super::drafts::ItemDraft;
 use super::fields::{CellReader, CellRemark};
+use super::item_draft::ItemDraft;
 use super::plan::{self, PlannedBlock, PlannedEdit, PreparedHistory};
 use super::taxes::{TaxNote, TaxReading};
 use crate::items::past_prices;

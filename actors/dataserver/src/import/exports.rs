@@ -7,8 +7,9 @@ use domain::validation::ValidationError;
 use rust_decimal::{Decimal, RoundingStrategy};
 use sheets::{DecimalMark, Row, cell};
 
-use super::drafts::{ItemDraft, PARENTS_MAX, code_from};
+use super::drafts::{PARENTS_MAX, code_from};
 use super::fiscal::FiscalCells;
+use super::item_draft::ItemDraft;
 use super::layout::ImportLayout;
 use super::systems::{CLOVER, ERPNEXT, LIGHTSPEED, LOYVERSE, MOYSKLAD, PRESTASHOP, SUMUP, VEND, WIX};
 

@@ -12,7 +12,8 @@ use domain::vat::VatRate;
 use domain::{barcode, require, validation_error};
 use sheets::{DecimalMark, cell};
 
-use super::drafts::{BY_WEIGHT, ItemDraft};
+use super::drafts::BY_WEIGHT;
+use super::item_draft::ItemDraft;
 
 /// The open price of an item that came without a price: the till asks for one, and never sells it for nothing.
 pub(super) const UNPRICED: [Money; 2] = [Money::from_minor(1), Money::from_minor(99_999_999)];

@@ -47,7 +47,8 @@ pub(super) fn has_minor_prices(report: &mut ImportReport, judges_values: bool) -
 /// Returns the columns that may have the selling price, the likeliest first.
 pub(super) fn price_candidates(report: &ImportReport) -> Vec<usize> {
     let mut columns = report.unknown_columns(|text| cell::is_number(text) && !looks_like_gtin(text));
-    columns.retain(|at| !is_stock_column(&report.columns.all[*at].name));
+    let is_flag = |at: &usize| report.first_values(*at).iter().all(|text| ["0", "1"].contains(text));
+    columns.retain(|at| !is_stock_column(&report.columns.all[*at].name) && !is_flag(at));
     columns.sort_by_key(|at| {
         let name = &report.columns.all[*at].name;
         let has_fractions = report.first_values(*at).iter().any(|text| text.contains(['.', ',']));

@@ -24,9 +24,10 @@ use sheets::{Sheet, SheetSource, cell};
 use tokio::sync::watch;
 
 use super::compare::{ComparedBatch, ComparedChange, ComparedItem, ComparedRow, ItemKeys, LookupNumber, RowComparer};
-use super::drafts::{DraftBatch, DraftReader, ItemDraft, MONEY_COLUMNS, code_from};
+use super::drafts::{DraftBatch, DraftReader, MONEY_COLUMNS, code_from};
 use super::fields::{CellReader, CellRemark};
 use super::index::KeyIndex;
+use super::item_draft::ItemDraft;
 use super::layout::ImportLayout;
 use super::moving_in::{MovingRows, RowId, RowItem};
 use super::overridden::OverriddenPrices;
@@ -45,7 +46,7 @@ const ITEMS_MAX: usize = 5_000_000;
 /// A move holds the items of a file in memory.
 const MOVING_ITEMS_MAX: usize = 250_000;
 /// Items that are told apart by a number after their code.
-const NAMESAKES_MAX: usize = 20;
+const NAMESAKES_MAX: usize = 200;
 
 /// A file, and what its check works with.
 pub(crate) struct FileCheck<'a> {
@@ -359,7 +360,9 @@ impl Comparison<'_> {
 
     /// Whether an earlier row says exactly the same. One that says something else about the code is a mistake.
     fn is_repeated(&mut self, draft: &mut ItemDraft) -> bool {
-        let cells_hash = hash(&draft.cells) as u32;
+        // In a move, rows that the other till tells apart stay apart, since each has its own stock.
+        let own_key = if self.check.moving.is_some() { draft.spare_code.as_str() } else { "" };
+        let cells_hash = hash((&draft.cells, own_key)) as u32;
         let is_free = |code: &String| self.seen.get(&hash(code)).is_none_or(|first| first.cells_hash == cells_hash);
         // Odoo lets products share a reference or a name, and exports no ID unless asked to.
         if self.check.layout.system == Some(ODOO) && draft.spare_code.is_empty() && !is_free(&draft.code) {

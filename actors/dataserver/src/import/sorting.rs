@@ -13,7 +13,8 @@ use messages::codec::decode;
 use serde::{Deserialize, Serialize};
 
 use super::BLOCK_ROWS;
-use super::drafts::{BATCH_BYTES_MAX, ItemDraft};
+use super::drafts::BATCH_BYTES_MAX;
+use super::item_draft::ItemDraft;
 
 /// This many rows always keep their order, so that the report of an ordinary file lists its lines from the top.
 const UNSORTED_ROWS: usize = 20_000;

@@ -119,10 +119,11 @@ static SYSTEMS: [ForeignSystem; 15] = [
     ForeignSystem {
         name: WOOCOMMERCE,
         signs: &[
-            "regular price|базовая цена|звичайна ціна|regulärer preis|precio normal|tarif régulier|prezzo di listino|preço promocional",
-            "type|тип|typ|tipo|id",
+            "regular price|базовая цена|звичайна ціна|regulärer preis|precio normal|tarif régulier|prezzo di listino|preço promocional|normal fiyat",
+            "type|тип|typ|tipo|id|tür",
         ],
-        columns: "code: ref\nspare_code: id\nrow_type: type|тип|typ|tipo\nparent: родительский|батьківський\n\
+        columns: "code: ref|stok kodu (sku)\nspare_code: id|kimlik\nrow_type: type|тип|typ|tipo|tür\n\
+                  parent: родительский|батьківський|ebeveyn\n\
                   taxable: tax status|статус налога|статус податку",
         misleading: &[],
     },

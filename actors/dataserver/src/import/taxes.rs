@@ -11,7 +11,7 @@ use domain::{require, validation_error};
 use imports::ChangedRow;
 use sheets::cell;
 
-use super::drafts::ItemDraft;
+use super::item_draft::ItemDraft;
 use super::layout::ImportLayout;
 use super::systems::{CLOVER, ERPNEXT, VEND};
 use crate::tax_classes::{TaxClasses, assign};

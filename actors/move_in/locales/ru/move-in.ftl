@@ -63,12 +63,18 @@ move-content-gift-cards = Подарочные карты
 move-content-sales = История продаж
 move-content-pictures = Картинки
 move-pieces = В наличии: { $count }
-move-quantities = Остатков: { $count }
+move-quantities = { $n ->
+   *[other] Остатков: { $count }
+}
 move-terms = { $n ->
    *[other] Товаров с себестоимостью или поставщиком: { $count }
 }
-move-changed-items = Изменится ваших товаров: { $count }
-move-store-prices = Цен отдельных магазинов: { $count }
+move-changed-items = { $n ->
+   *[other] Изменится ваших товаров: { $count }
+}
+move-store-prices = { $n ->
+   *[other] Цен отдельных магазинов: { $count }
+}
 move-points = Баллов: { $count }
 move-balances = Балансы на { $sum }
 move-cards = { $n ->
@@ -125,14 +131,18 @@ move-left-shop = { $n ->
 move-left-kept-stock = { $n ->
    *[other] Товаров, у которых здесь уже есть остаток: { $count }
 }
-move-left-kept-balances = Остатков, которые останутся прежними: { $count }
+move-left-kept-balances = { $n ->
+   *[other] Остатков, которые останутся прежними: { $count }
+}
 move-left-with-bad-row = { $n ->
    *[other] Чеков с негодной строкой: { $count }
 }
 move-left-cancelled = { $n ->
    *[other] Отменённых чеков: { $count }
 }
-move-left-voided-lines = Отменённых строк: { $count }
+move-left-voided-lines = { $n ->
+   *[other] Отменённых строк: { $count }
+}
 move-left-no-money = { $n ->
    *[other] Чеков на ноль: { $count }
 }

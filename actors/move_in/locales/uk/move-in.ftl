@@ -63,12 +63,18 @@ move-content-gift-cards = Подарункові картки
 move-content-sales = Історія продажів
 move-content-pictures = Зображення
 move-pieces = У наявності: { $count }
-move-quantities = Залишків: { $count }
+move-quantities = { $n ->
+   *[other] Залишків: { $count }
+}
 move-terms = { $n ->
    *[other] Товарів із собівартістю або постачальником: { $count }
 }
-move-changed-items = Зміниться ваших товарів: { $count }
-move-store-prices = Цін окремих магазинів: { $count }
+move-changed-items = { $n ->
+   *[other] Зміниться ваших товарів: { $count }
+}
+move-store-prices = { $n ->
+   *[other] Цін окремих магазинів: { $count }
+}
 move-points = Балів: { $count }
 move-balances = Баланси на { $sum }
 move-cards = { $n ->
@@ -125,14 +131,18 @@ move-left-shop = { $n ->
 move-left-kept-stock = { $n ->
    *[other] Товарів, що тут уже мають залишок: { $count }
 }
-move-left-kept-balances = Залишків, які лишаться незмінними: { $count }
+move-left-kept-balances = { $n ->
+   *[other] Залишків, які лишаться незмінними: { $count }
+}
 move-left-with-bad-row = { $n ->
    *[other] Чеків із непридатним рядком: { $count }
 }
 move-left-cancelled = { $n ->
    *[other] Скасованих чеків: { $count }
 }
-move-left-voided-lines = Скасованих рядків: { $count }
+move-left-voided-lines = { $n ->
+   *[other] Скасованих рядків: { $count }
+}
 move-left-no-money = { $n ->
    *[other] Чеків на нуль: { $count }
 }

@@ -4,7 +4,9 @@ proof-note = Ми наново пробили продажі за ваші ос�
 proof-as-entered = { $n ->
    *[other] Чеків, де знижку касира або ціну іншого дня взято як є: { $count }.
 }
-proof-unsold = Товарів, яких немає в цих чеках: { $count }. Перевірте їхні ціни й податки самі.
+proof-unsold = { $n ->
+   *[other] Товарів, яких немає в цих чеках: { $count }. Перевірте їхні ціни й податки самі.
+}
 proof-old-total = Попередня каса взяла
 proof-our-total = OpenStore взяв би
 proof-difference = Різниця

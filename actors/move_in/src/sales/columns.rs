@@ -112,6 +112,16 @@ fn propose(report: &mut ImportReport) -> Result<(), ValidationError> {
     Ok(())
 }
 
+/// "Tax" and "Discount" may have per cents below them.
+fn find_rates_named_as_amounts(report: &mut ImportReport) {
+    for (amount, rate) in [("tax", "tax_rate"), ("discount", "discount_rate")] {
+        let has_rates = |at: &usize| report.first_values(*at).iter().any(|text| text.ends_with('%'));
+        if let Some(at) = report.columns.of(amount).filter(has_rates) {
+            report.columns.all[at].field = (!report.columns.has(rate)).then_some(rate);
+        }
+    }
+}
+
 /// Where prices include tax, some tills call the total "Gross Sales". It is then the net amount and the tax.
 fn find_total_named_gross(table: &ImportTable, report: &mut ImportReport) {
     let columns = &report.columns;
@@ -186,6 +196,7 @@ impl SalesColumns {
         if !is_of_lines {
             report.questions.retain(|question| question.key != "column:name");
         }
+        find_rates_named_as_amounts(report);
         find_total_named_gross(table, report);
         doubt_total_beside_tax(table, context, report);
         propose(report)?;

@@ -325,7 +325,8 @@ impl<'a> ReceiptGrouper<'a> {
         field: &str,
         max: i64,
     ) -> Result<Option<Decimal>, ValidationError> {
-        let text = text_at(row, column).trim_end_matches('%');
+        let text = text_at(row, column);
+        let text = if field.ends_with("_rate") { text.trim_end_matches('%') } else { text };
         if !text.contains(char::is_numeric) {
             require!(text.len() <= 5, field, "bad-amount", given = sheets::excerpt(text));
             return Ok(None);

@@ -234,7 +234,7 @@ async fn an_unknown_tills_voids_times_and_names_are_read_or_asked_about() {
 #[actix::test]
 async fn namesakes_stay_apart_and_a_phone_is_found_among_words() {
     let shop = MovingShop::open().await;
-    let file = "Customer ID,Name,Phone,Address,Zip\nA1,Ann,,,\nA2,Ann,,,\nA3,Lan,Mrs Lan 212 555 0101,1 High St,'02615\nA4,Bo,0481,,\n";
+    let file = "Customer ID,Name,Phone,Address,Zip\nA1,Ann,,,\nA2,Ann,,,\nA3,Lan,Mrs Lan 212 555 0101,1 High St,'02615\nA4,Bo,0481,,\nRetail (4),,,,\n";
     for content in [file.to_owned(), format!("{file}\n")] {
         shop.upload("customers.csv", content).await.unwrap();
         shop.html(PAGE).await;
@@ -244,5 +244,21 @@ async fn namesakes_stay_apart_and_a_phone_is_found_among_words() {
     assert!(page.contains("(212) 555-0101") && page.contains("1 High St, 02615"), "{page}");
     assert!(shop.text("/accounts/4").await.contains("There are no cards"));
     assert_eq!(shop.office.get("/accounts/5").await.0, reqwest::StatusCode::NOT_FOUND);
+    shop.close().await;
+}
+
+#[actix::test]
+async fn lightspeeds_lines_have_rates_under_tax_and_a_minus_behind_the_symbol() {
+    let shop = MovingShop::open().await;
+    let sales = "ID,Date,Description,Qty,Retail,Subtotal,Discount,Tax,Total,Shop\n\
+                 1,2026-05-01,Pack,2,$9.99,$19.98,$0.00,8.25%,$21.63,Harbour\n\
+                 2,2026-05-01,Trade in,-1,$7.60,$-7.60,$0.00,0%,$-7.60,Harbour\n";
+    shop.upload("lines.csv", sales).await.unwrap();
+    let twins = "Token,Item Name,SKU,Price,Current Quantity Main St\nT1,Honey,HON,6.00,2\nCAN-S,Honey,HON,6.00,5\n";
+    shop.upload("items.csv", twins).await.unwrap();
+    shop.html(PAGE).await;
+    shop.press(&[("do", "move")]).await;
+    assert_eq!(shop.sales("store").await, ["S2 21.63 7.60 1.65"]);
+    assert_eq!(shop.stock("S1").await, "CAN-S 5, HON 2", "Square's two items keep their own stock");
     shop.close().await;
 }

@@ -79,3 +79,5 @@ import-note-no-programme = The points are kept, and can be spent once you have s
 import-note-balances-held = A store that is not online holds a part of these balances, so they are still higher than in the file. Bring it online, and make the changes again ({ $count })
 import-note-absent = These came with an earlier file, are not in this one, and keep their balances. If your old till has merged or removed them, correct that on their pages ({ $count })
 import-note-expired-left-out = The gift cards in these rows have expired, so they come in without their money ({ $count })
+import-note-no-person = Rows that name nobody, such as headings, were skipped ({ $count })
+import-note-second-email = These rows were joined with a customer who has another email address, so theirs is left out ({ $count })

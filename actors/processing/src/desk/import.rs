@@ -5,6 +5,7 @@
 
 mod balances;
 mod columns;
+mod entries;
 mod file;
 mod status;
 mod totals;
