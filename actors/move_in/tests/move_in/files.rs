@@ -234,7 +234,8 @@ async fn an_unknown_tills_voids_times_and_names_are_read_or_asked_about() {
 #[actix::test]
 async fn namesakes_stay_apart_and_a_phone_is_found_among_words() {
     let shop = MovingShop::open().await;
-    let file = "Customer ID,Name,Phone,Address,Zip\nA1,Ann,,,\nA2,Ann,,,\nA3,Lan,Mrs Lan 212 555 0101,1 High St,'02615\nA4,Bo,0481,,\nRetail (4),,,,\n";
+    let file = "Customer ID,Name,Phone,Address,Zip\nA1,Ann,,,\nA2,Ann,,,\nA3,Lan,Mrs Lan 212 555 0101,1 High St,'02615\nA4,Bo,0481,,\n\
+                Retail (4),,,,\nA5,Grupo Uno,2125550102,,\nA6,Grupo Dos,2125550102,,\n";
     for content in [file.to_owned(), format!("{file}\n")] {
         shop.upload("customers.csv", content).await.unwrap();
         shop.html(PAGE).await;
@@ -243,7 +244,8 @@ async fn namesakes_stay_apart_and_a_phone_is_found_among_words() {
     let page = shop.text("/accounts/3").await;
     assert!(page.contains("(212) 555-0101") && page.contains("1 High St, 02615"), "{page}");
     assert!(shop.text("/accounts/4").await.contains("There are no cards"));
-    assert_eq!(shop.office.get("/accounts/5").await.0, reqwest::StatusCode::NOT_FOUND);
+    assert!(shop.text("/accounts/6").await.contains("Grupo Dos"));
+    assert_eq!(shop.office.get("/accounts/7").await.0, reqwest::StatusCode::NOT_FOUND);
     shop.close().await;
 }
 

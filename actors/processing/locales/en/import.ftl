@@ -81,3 +81,4 @@ import-note-absent = These came with an earlier file, are not in this one, and k
 import-note-expired-left-out = The gift cards in these rows have expired, so they come in without their money ({ $count })
 import-note-no-person = Rows that name nobody, such as headings, were skipped ({ $count })
 import-note-second-email = These rows were joined with a customer who has another email address, so theirs is left out ({ $count })
+import-note-joined-names = These have both the phone and the email address of a customer with another name, and were joined with them ({ $count })

@@ -33,6 +33,11 @@ fn index_key(number: &str) -> String {
     phone::spellings(number).into_iter().min_by_key(String::len).unwrap_or_default()
 }
 
+/// "Ann" may be "Ann Lee", but the names of two companies often begin alike.
+fn is_part_of(short: &str, long: &str) -> bool {
+    short.split(' ').all(|word| long.split(' ').any(|other| is_same_name(word, other)))
+}
+
 impl CustomerEntries {
     fn holder(&self, number: &str) -> Option<usize> {
         let mut alike = self.by_key.get(&index_key(number))?.iter().copied();
@@ -49,7 +54,7 @@ impl CustomerEntries {
         }
     }
 
-    /// Joins a row to the earlier one with the same first name and a shared number or mail address, and adds its
+    /// Joins a row to the earlier one with the same name and a shared number or mail address, and adds its
     /// balances. A name alone joins only rows without balances. Returns the row if there is none such.
     pub(super) fn join_duplicate(&mut self, entry: CustomerEntry, report: &mut ImportReport) -> Option<CustomerEntry> {
         let by_row = |row: &u64| self.all.binary_search_by_key(row, |known| known.row).ok();
@@ -59,19 +64,11 @@ impl CustomerEntries {
         let holders = Vec::from_iter(entry.numbers.iter().filter_map(|number| self.holder(number)));
         let Some(index) = holders.first().copied().or_else(by_email).or_else(by_name) else { return Some(entry) };
         let first = &mut self.all[index];
-        let first_word = |name: &String| name.split(' ').next().unwrap_or_default().to_owned();
-        let first_names = first.name.as_ref().map(first_word).zip(entry.name.as_ref().map(first_word));
         let has_same_email = !entry.email().is_empty() && entry.email().eq_ignore_ascii_case(first.email());
-        // The names of companies often begin alike.
-        let is_long = |name: &String| name.split(' ').count() > 2;
         let names = first.name.as_ref().zip(entry.name.as_ref());
-        if holders.is_empty()
-            && names.is_some_and(|(one, other)| is_long(one) && is_long(other) && !is_same_name(one, other))
-        {
-            return Some(entry);
-        }
-        let is_namesake =
-            first_names.is_none_or(|(one, other)| is_same_name(&one, &other)) || has_same_email && !holders.is_empty();
+        let other_names = names.filter(|(one, other)| !is_part_of(one, other) && !is_part_of(other, one));
+        let other_names = other_names.map(|(one, other)| format!("{other} → {one}"));
+        let is_namesake = other_names.is_none() || has_same_email && !holders.is_empty();
         // The same balances twice are more likely a repeated row than two accounts.
         let may_add = entry.only_name().is_none() && entry.balances != first.balances;
         let is_plain =
@@ -81,6 +78,9 @@ impl CustomerEntries {
             return Some(entry);
         }
 
+        if let Some(names) = other_names {
+            report.warn("joined-names", "", names);
+        }
         if !has_same_email && !first.email().is_empty() && !entry.email().is_empty() {
             report.warn("second-email", "", format_args!("{}: {}", entry.row, entry.email()));
         }

@@ -291,7 +291,7 @@ impl CustomerEntry {
         let part = cell::text(text)?;
         // "Name" beside "Surname" may be the first name or the full one.
         let name = match field {
-            CustomerField::LastName if before.split(' ').any(|word| word == part) => before,
+            CustomerField::LastName if before.contains(' ') && before.split(' ').any(|word| word == part) => before,
             CustomerField::Name if part.contains(&before) => part.into_owned(),
             _ => format!("{before} {part}"),
         };
